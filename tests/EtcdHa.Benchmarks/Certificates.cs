@@ -11,7 +11,8 @@ internal static class Certificates
         StagingFolder staging = new(folder);
         DateTimeOffset now = DateTimeOffset.UtcNow;
         await staging.Ca.EnsureAsync(topology, now, CancellationToken.None).ConfigureAwait(false);
-        await Task.WhenAll(topology.Members.Select(member =>
-            staging.Certificates(topology, member, now).EnsureAsync(CertificateReplacement.None, CancellationToken.None))).ConfigureAwait(false);
+        await Task.WhenAll(topology.Members.Select(
+            member => staging.Certificates(topology, member, now).EnsureAsync(CertificateReplacement.None, CancellationToken.None)))
+            .ConfigureAwait(false);
     }
 }

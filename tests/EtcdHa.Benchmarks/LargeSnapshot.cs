@@ -64,7 +64,8 @@ internal sealed class LargeSnapshot : IDisposable
         List<(byte[] Key, ulong Page)> children = [];
         for (ulong revision = 2; (ulong)children.Count < leaves;)
         {
-            (byte[], byte[])[] entries = [.. Enumerable.Range(0, EntriesOnPage).Select(_ => (Revision(revision), Record(revision++, noise)))];
+            (byte[], byte[])[] entries =
+                [.. Enumerable.Range(0, EntriesOnPage).Select(_ => (Revision(revision), Record(revision++, noise)))];
             children.Add((entries[0].Item1, _next));
             WriteLeaf(entries, areBuckets: false);
         }

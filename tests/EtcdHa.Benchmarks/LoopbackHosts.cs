@@ -31,7 +31,8 @@ internal sealed class LoopbackHosts : IDisposable
     /// <summary>The options with which ssh reaches the hosts. They exclude the user's own configuration.</summary>
     public string[] SshOptions =>
     [
-        "-F", "none", "-i", Path.Combine(_folder, "user"), "-p", Port.ToString(CultureInfo.InvariantCulture), "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes",
+        "-F", "none", "-i", Path.Combine(_folder, "user"), "-p", Port.ToString(CultureInfo.InvariantCulture),
+        "-o", "BatchMode=yes", "-o", "IdentitiesOnly=yes",
         "-o", "StrictHostKeyChecking=yes", "-o", "UserKnownHostsFile=" + KnownHosts, "-o", "GlobalKnownHostsFile=none",
     ];
 
@@ -45,11 +46,13 @@ internal sealed class LoopbackHosts : IDisposable
         {
             foreach (string key in new[] { "host", "user" })
             {
-                await Programs.RunAsync("ssh-keygen", "", "-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(hosts._folder, key)).ConfigureAwait(false);
+                await Programs.RunAsync("ssh-keygen", "", "-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(hosts._folder, key))
+                    .ConfigureAwait(false);
             }
 
             string hostKey = await File.ReadAllTextAsync(Path.Combine(hosts._folder, "host.pub")).ConfigureAwait(false);
-            await File.WriteAllLinesAsync(hosts.KnownHosts, hosts.Addresses.Select(a => $"[{a}]:{hosts.Port} {hostKey}")).ConfigureAwait(false);
+            await File.WriteAllLinesAsync(hosts.KnownHosts, hosts.Addresses.Select(a => $"[{a}]:{hosts.Port} {hostKey}"))
+                .ConfigureAwait(false);
             foreach (string[] addresses in hosts.Addresses.Chunk(AddressesOfOne))
             {
                 await hosts.ListenAsync(addresses).ConfigureAwait(false);
@@ -65,7 +68,8 @@ internal sealed class LoopbackHosts : IDisposable
     }
 
     public ResolvedSshTarget Target(string address) => new(
-        address, Port, Environment.UserName, [Path.Combine(_folder, "user")], [KnownHosts], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30));
+        address, Port, Environment.UserName, [Path.Combine(_folder, "user")], [KnownHosts],
+        EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30));
 
     public void Dispose()
     {

@@ -45,6 +45,8 @@ internal static class Program
             .AddLogger(ConsoleLogger.Default)
             .WithArtifactsPath(Path.Combine(Path.GetTempPath(), "etcdha-benchmarks"));
         string[] selected = arguments.Length == 0 ? ["--filter", "*"] : arguments;
-        return BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(selected, config).Any(s => s.HasCriticalValidationErrors) ? 1 : 0;
+        return BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(selected, config).Any(s => s.HasCriticalValidationErrors)
+            ? 1
+            : 0;
     }
 }

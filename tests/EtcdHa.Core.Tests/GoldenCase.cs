@@ -27,9 +27,12 @@ internal sealed partial record GoldenCase(string Name)
     public static IEnumerable<string> WithManifest => Folders.Where(n => File.Exists(Golden.PathOf(n + "/etcd.yaml")));
 
     public static IEnumerable<string> Dumps =>
-        Directory.EnumerateFiles(Golden.PathOf("public"), "*-certs-k8s*.txt").Select(f => "public/" + Path.GetFileName(f)).Order(StringComparer.Ordinal);
+        Directory.EnumerateFiles(Golden.PathOf("public"), "*-certs-k8s*.txt")
+            .Select(f => "public/" + Path.GetFileName(f))
+            .Order(StringComparer.Ordinal);
 
-    public static IEnumerable<string> WithCertificates => [.. Folders.Where(n => File.Exists(Golden.PathOf(n + "/pki/etcd/ca.crt"))), .. Dumps];
+    public static IEnumerable<string> WithCertificates
+        => [.. Folders.Where(n => File.Exists(Golden.PathOf(n + "/pki/etcd/ca.crt"))), .. Dumps];
 
     /// <summary>The version of the kubeadm that was run.</summary>
     public KubernetesVersion Kubeadm => KubernetesVersion.Parse(VersionInName().Match(Name).Groups[1].Value);
@@ -99,7 +102,9 @@ internal sealed partial record GoldenCase(string Name)
                     PeerCertSans = config.PeerCertSans,
                 },
             ],
-            KeyAlgorithm = config.EncryptionAlgorithm is null ? machine.KeyAlgorithm : KeyAlgorithmNames.Find(config.EncryptionAlgorithm)!.Value,
+            KeyAlgorithm = config.EncryptionAlgorithm is null
+                ? machine.KeyAlgorithm
+                : KeyAlgorithmNames.Find(config.EncryptionAlgorithm)!.Value,
             CertificateValidity = config.CertificateValidityPeriod ?? machine.CertificateValidity,
             CaCertificateValidity = config.CaCertificateValidityPeriod ?? machine.CaCertificateValidity,
         };
@@ -114,9 +119,10 @@ internal sealed partial record GoldenCase(string Name)
         EtcdTopology topology = CertificateTopology();
         EtcdMember member = topology.Members[0];
         bool hasGuideSan = member.ServerCertSans.Contains(member.Address, StringComparer.Ordinal);
-        return KubeadmCertificates.LeavesOf(topology, member).Select(p => hasGuideSan || p.IPAddresses.Count == 0 || KubeadmCertificateRules.Of(topology).SansAreCanonical
-            ? p
-            : p with { IPAddresses = [.. p.IPAddresses.Take(3), .. p.IPAddresses.Skip(4)] });
+        return KubeadmCertificates.LeavesOf(topology, member).Select(
+            p => hasGuideSan || p.IPAddresses.Count == 0 || KubeadmCertificateRules.Of(topology).SansAreCanonical
+                ? p
+                : p with { IPAddresses = [.. p.IPAddresses.Take(3), .. p.IPAddresses.Skip(4)] });
     }
 
     public override string ToString() => Name;
@@ -125,14 +131,16 @@ internal sealed partial record GoldenCase(string Name)
 
     private string FromDump(string baseName)
     {
-        string section = Golden.Text(Name).Split("### ").Single(s => s.Split('\n')[0].TrimEnd().EndsWith($"pki/{baseName}.crt", StringComparison.Ordinal));
+        string section = Golden.Text(Name).Split("### ")
+            .Single(s => s.Split('\n')[0].TrimEnd().EndsWith($"pki/{baseName}.crt", StringComparison.Ordinal));
         return section[section.IndexOf("-----BEGIN", StringComparison.Ordinal)..].TrimEnd() + "\n";
     }
 
     // Without a configuration, kubeadm used the name and address of its machine. Only the certificates record them.
     private EtcdTopology Machine()
     {
-        using X509Certificate2 server = X509CertificateLoader.LoadCertificate(Pem.Certificates(Certificate(KubeadmCertificates.ServerName)).Single());
+        using X509Certificate2 server =
+            X509CertificateLoader.LoadCertificate(Pem.Certificates(Certificate(KubeadmCertificates.ServerName)).Single());
         IPAddress address = server.Extensions.OfType<X509SubjectAlternativeNameExtension>().Single().EnumerateIPAddresses().First();
         return new EtcdTopology
         {

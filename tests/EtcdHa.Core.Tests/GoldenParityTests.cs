@@ -9,7 +9,9 @@ using EtcdHa.Core.Tests.Documents.StaticPods;
 
 namespace EtcdHa.Core.Tests;
 
-/// <summary>The whole comparison with real kubeadm as one table, in the test's output and in <c>parity.txt</c> beside the test program.</summary>
+/// <summary>
+/// The whole comparison with real kubeadm as one table, in the test's output and in <c>parity.txt</c> beside the test program.
+/// </summary>
 public sealed class GoldenParityTests(ITestOutputHelper output)
 {
     private const string Equal = "equal";
@@ -23,7 +25,8 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     /// <summary>The extra arguments of a configuration in the kubeadm guide.</summary>
     private static readonly string[] GuideArguments =
     [
-        "advertise-client-urls", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-state", "listen-client-urls", "listen-peer-urls", "name",
+        "advertise-client-urls", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-state",
+        "listen-client-urls", "listen-peer-urls", "name",
     ];
 
     public static TheoryData<string> RealVersions => [.. RealKubeadmCase.Versions];
@@ -34,8 +37,10 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
         List<string[]> rows = [["case", .. Columns]];
         rows.AddRange(GoldenCase.Folders.Select(name => Row(new GoldenCase(name))));
         rows.AddRange(GoldenManifestTests.PublicOnes().Select(p => Public(
-            "public/" + p.File, manifest: Cell(() => p.Written.Count > 0 && p.Written.All(w => GoldenManifestTests.AreEqual(p.Expected, w, p.Minor))))));
-        rows.AddRange(GoldenCase.Dumps.Select(d => new GoldenCase(d)).Where(g => g.Kubeadm.Minor >= KubernetesReleases.All.Min(r => r.Minor))
+            "public/" + p.File,
+            manifest: Cell(() => p.Written.Count > 0 && p.Written.All(w => GoldenManifestTests.AreEqual(p.Expected, w, p.Minor))))));
+        rows.AddRange(GoldenCase.Dumps.Select(d => new GoldenCase(d))
+            .Where(g => g.Kubeadm.Minor >= KubernetesReleases.All.Min(r => r.Minor))
             .Select(g => (string[])[g.Name, Nothing, Nothing, .. Certificates(g), Nothing]));
 
         string table = Table(rows);
@@ -69,13 +74,15 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
         golden.Name,
         GoldenCase.WithManifest.Contains(golden.Name) ? Config(golden) : Nothing,
         GoldenCase.WithManifest.Contains(golden.Name)
-            ? Cell(() => GoldenManifestTests.AreEqual(golden.Manifest, EtcdPodWriter.Write(EtcdPodSpec.Of(golden.Config(), golden.Kubeadm)), golden.Kubeadm.Minor))
+            ? Cell(() => GoldenManifestTests.AreEqual(
+                golden.Manifest, EtcdPodWriter.Write(EtcdPodSpec.Of(golden.Config(), golden.Kubeadm)), golden.Kubeadm.Minor))
             : Nothing,
         .. GoldenCase.WithCertificates.Contains(golden.Name) ? Certificates(golden) : CertificateNames.Select(_ => Nothing),
         golden.HasImages ? Cell(() => golden.Images.SequenceEqual(GoldenManifestTests.ImagesOf(golden))) : Nothing,
     ];
 
-    private static string[] Public(string file, string manifest) => [file, Nothing, manifest, .. CertificateNames.Select(_ => Nothing), Nothing];
+    private static string[] Public(string file, string manifest)
+        => [file, Nothing, manifest, .. CertificateNames.Select(_ => Nothing), Nothing];
 
     // Only a configuration in the form of the kubeadm guide can be compared: two documents, the guide's arguments, and no other settings.
     private static string Config(GoldenCase golden)
@@ -127,13 +134,16 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
     private static string Table(List<string[]> rows)
     {
         int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(i => rows.Max(r => r[i].Length))];
-        var text = new StringBuilder("Equal to kubeadm's: every byte of texts, of certificates every byte that is not random; manifests before 1.22 as documents.\n");
+        var text = new StringBuilder(
+            "Equal to kubeadm's: every byte of texts, of certificates every byte that is not random; "
+            + "manifests before 1.22 as documents.\n");
         foreach (string[] row in rows)
         {
             text.Append(string.Join("  ", row.Select((cell, i) => cell.PadRight(widths[i]))).TrimEnd()).Append('\n');
         }
 
         int equal = rows.Sum(r => r.Count(c => c == Equal));
-        return text.Append(CultureInfo.InvariantCulture, $"{equal} equal, {rows.Sum(r => r.Count(c => c == Different))} different\n").ToString();
+        return text
+            .Append(CultureInfo.InvariantCulture, $"{equal} equal, {rows.Sum(r => r.Count(c => c == Different))} different\n").ToString();
     }
 }

@@ -4,7 +4,9 @@ using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests;
 
-/// <summary>A golden case that <see cref="RealKubeadmTests"/> regenerates: the topology whose first member's configuration kubeadm reads.</summary>
+/// <summary>
+/// A golden case that <see cref="RealKubeadmTests"/> regenerates: the topology whose first member's configuration kubeadm reads.
+/// </summary>
 internal sealed record RealKubeadmCase(string Name, EtcdTopology Topology, bool HasCertificates)
 {
     /// <summary>The newest release of each minor that conda-forge serves, and 1.34.0, whose etcd versions differ from those of 1.34.3.
@@ -26,8 +28,12 @@ internal sealed record RealKubeadmCase(string Name, EtcdTopology Topology, bool 
     }
 
     /// <summary>What New-EtcdExternalConfig writes; null for the versions that it refuses.</summary>
-    public static string? ExternalConfig(string version) => !KubernetesVersion.Parse(version).IsSince(22) ? null : ExternalConfigWriter.Write(
-        Samples.Guide(), version, null, ExternalConfigWriter.DefaultCaFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile).Content;
+    public static string? ExternalConfig(string version)
+        => !KubernetesVersion.Parse(version).IsSince(22)
+            ? null
+            : ExternalConfigWriter.Write(
+                Samples.Guide(), version, null, ExternalConfigWriter.DefaultCaFile, ExternalConfigWriter.DefaultCertFile,
+                ExternalConfigWriter.DefaultKeyFile).Content;
 
     private static EtcdTopology WithOptions(KubernetesVersion kubeadm)
     {

@@ -16,7 +16,8 @@ namespace EtcdHa.Core.Tests;
 public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly string Cache =
-        Path.Combine(Environment.GetEnvironmentVariable("ETCDHA_LAB_HOME") is { Length: > 0 } home ? home : "/var/cache/etcdha-lab", "kubeadm");
+        Path.Combine(
+            Environment.GetEnvironmentVariable("ETCDHA_LAB_HOME") is { Length: > 0 } home ? home : "/var/cache/etcdha-lab", "kubeadm");
 
     private static readonly string Committed = Path.Combine(
         typeof(RealKubeadmTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "RepositoryRoot").Value!,
@@ -29,7 +30,9 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task Real_kubeadm_still_writes_the_golden_files()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && RuntimeInformation.OSArchitecture == Architecture.X64, "These kubeadm releases are builds for Linux on x64.");
+        Assert.SkipUnless(
+            OperatingSystem.IsLinux() && RuntimeInformation.OSArchitecture == Architecture.X64,
+            "These kubeadm releases are builds for Linux on x64.");
         Assert.SkipWhen(OnPath("busybox") is null, "busybox is not on the PATH.");
         string? conda = OnPath("micromamba") ?? OnPath("conda");
         Assert.SkipWhen(
@@ -152,7 +155,8 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
 
         """;
 
-    private static string ApiOf(string version) => "kubeadm.k8s.io/" + KubernetesReleases.Find(KubernetesVersion.Parse(version)).ApiVersions[^1];
+    private static string ApiOf(string version)
+        => "kubeadm.k8s.io/" + KubernetesReleases.Find(KubernetesVersion.Parse(version)).ApiVersions[^1];
 
     private string NewRoot(string config)
     {
@@ -162,12 +166,14 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
     }
 
     // --rootfs keeps kubeadm's files in the folder. The namespaces remove the network and stop what the script leaves running.
-    private static Task<(string Output, string Errors)> RunAsync(string version, string root, string script) => RunAsync(new ProcessStartInfo(
-        "unshare",
-        [
-            .. Environment.IsPrivilegedProcess ? Array.Empty<string>() : ["--map-root-user"], "--net", "--pid", "--fork", "--kill-child", "sh", "-ec",
-            "root=$1; kubeadm() { \"$0\" --rootfs \"$root\" \"$@\" --config /config.yaml; }; " + script, ProgramOf(version), root,
-        ]));
+    private static Task<(string Output, string Errors)> RunAsync(string version, string root, string script)
+        => RunAsync(new ProcessStartInfo(
+            "unshare",
+            [
+                .. Environment.IsPrivilegedProcess ? Array.Empty<string>() : ["--map-root-user"], "--net", "--pid",
+                "--fork", "--kill-child", "sh", "-ec",
+                "root=$1; kubeadm() { \"$0\" --rootfs \"$root\" \"$@\" --config /config.yaml; }; " + script, ProgramOf(version), root,
+            ]));
 
     private async Task DownloadAsync(string conda, string version)
     {
@@ -178,7 +184,9 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
         }
 
         string prefix = Path.Combine(_work.FullName, "conda-" + version);
-        await RunAsync(new ProcessStartInfo(conda, ["create", "-q", "-y", "-p", prefix, "--override-channels", "-c", "conda-forge", "--no-deps", "kubernetes-node==" + version])
+        await RunAsync(new ProcessStartInfo(
+            conda,
+            ["create", "-q", "-y", "-p", prefix, "--override-channels", "-c", "conda-forge", "--no-deps", "kubernetes-node==" + version])
         {
             Environment = { ["CONDA_PKGS_DIRS"] = Path.Combine(_work.FullName, "packages") },
         });
@@ -198,12 +206,15 @@ public sealed class RealKubeadmTests(ITestOutputHelper output) : IDisposable
         using CancellationTokenRegistration stop = token.Register(() => process.Kill(entireProcessTree: true));
         string[] texts = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(token), process.StandardError.ReadToEndAsync(token));
         await process.WaitForExitAsync(token);
-        Assert.True(process.ExitCode == 0, $"{start.FileName} {string.Join(' ', start.ArgumentList)} exited with {process.ExitCode}:\n{texts[0]}{texts[1]}");
+        Assert.True(
+            process.ExitCode == 0,
+            $"{start.FileName} {string.Join(' ', start.ArgumentList)} exited with {process.ExitCode}:\n{texts[0]}{texts[1]}");
         return (texts[0], texts[1]);
     }
 
     private static string ProgramOf(string version) => Path.Combine(Cache, version, "kubeadm");
 
     private static string? OnPath(string program)
-        => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);
+        => (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(Path.PathSeparator).Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);
 }

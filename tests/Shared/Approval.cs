@@ -1,6 +1,8 @@
 namespace EtcdHa.Testing;
 
-/// <summary>The switch for all tests that compare with committed files: approved texts, golden files and the output in the runbooks.</summary>
+/// <summary>
+/// The switch for all tests that compare with committed files: approved texts, golden files and the output in the runbooks.
+/// </summary>
 internal static class Approval
 {
     public const string Advice = "If the change is intended, run build.ps1 -Task Approve and review the diff.";

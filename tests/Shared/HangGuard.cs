@@ -19,7 +19,8 @@ internal static class HangGuard
 
     /// <summary>Runs a blocking call on a thread of its own and waits for it.</summary>
     public static void Run(Action call)
-        => Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Guarded().GetAwaiter().GetResult();
+        => Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .Guarded().GetAwaiter().GetResult();
 
     public static async Task UntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "")
     {

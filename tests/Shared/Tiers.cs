@@ -2,8 +2,8 @@ using Xunit.v3;
 
 namespace EtcdHa.Testing;
 
-/// <summary>Marks a test that <c>build.ps1 -Task CI</c> runs. In the lab project, a test without a mark is in Soak. In the other projects, it
-/// is a unit test, so mark a test that needs root, a Linux program or a server process, works only on Unix, or takes seconds.</summary>
+/// <summary>Marks a test that <c>build.ps1 -Task CI</c> runs. In the lab project, a test without a mark is in Soak. In the other projects,
+/// it is a unit test, so mark a test that needs root, a Linux program or a server process, works only on Unix, or takes seconds.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class IntegrationAttribute : Attribute, ITraitAttribute
 {
@@ -31,11 +31,13 @@ internal static class Tier
     public static void RequireIntegration()
     {
         // A class fixture starts before the first test, so only its class is known.
-        IReadOnlyDictionary<string, IReadOnlyCollection<string>>? traits = TestContext.Current.Test?.Traits ?? TestContext.Current.TestClass?.Traits;
+        IReadOnlyDictionary<string, IReadOnlyCollection<string>>? traits =
+            TestContext.Current.Test?.Traits ?? TestContext.Current.TestClass?.Traits;
         bool isLabTest = typeof(Tier).Assembly.GetName().Name == "EtcdHa.Lab.Tests";
         if (!isLabTest && traits?.ContainsKey("tier") == false)
         {
-            throw new InvalidOperationException("This test starts a process, which a Unit test must not do. Mark it or its class [Integration].");
+            throw new InvalidOperationException(
+                "This test starts a process, which a Unit test must not do. Mark it or its class [Integration].");
         }
     }
 }

@@ -35,14 +35,16 @@ internal static partial class Wording
     public static void Approve(IEnumerable<string?> texts, params string[] varying)
         => Approve(string.Join('\n', texts.Select(text => "- " + (text ?? "<null>"))), varying);
 
-    /// <summary>Compares a text with the entry for the current test method, theory arguments and call number. Temporary folders, ephemeral ports,
-    /// SSH fingerprints, GUIDs and matches of the regular expressions in <paramref name="varying"/> are replaced by placeholders first.</summary>
+    /// <summary>Compares a text with the entry for the current test method, theory arguments and call number. Temporary folders, ephemeral
+    /// ports, SSH fingerprints, GUIDs and matches of the regular expressions in <paramref name="varying"/> are replaced by placeholders
+    /// first.</summary>
     public static void Approve(string? text, params string[] varying)
     {
         var test = (IXunitTest)TestContext.Current.Test!;
         Type type = test.TestCase.TestClass.Class;
         string path = Path.Combine(Folder, type.Name + ".txt");
-        string name = test.TestMethod.MethodName + (test.TestMethodArguments.Length == 0 ? "" : $"({string.Join(", ", test.TestMethodArguments.Select(Format))})");
+        string name = test.TestMethod.MethodName
+            + (test.TestMethodArguments.Length == 0 ? "" : $"({string.Join(", ", test.TestMethodArguments.Select(Format))})");
         string actual = Scrub(text ?? "<null>", varying);
         lock (Gate)
         {

@@ -21,7 +21,8 @@ internal sealed class LabCluster : IDisposable
         Folder = Directory.CreateDirectory(bench.NewPath()).FullName;
         string[] keys = File.ReadAllLines(Bench.Lab("KNOWN_HOSTS"));
         File.Copy(Bench.Lab("KEY"), $"{Folder}/key");
-        File.WriteAllLines($"{Folder}/known_hosts", _members.Select((_, i) => $"[{SshEndpoint(i).Host}]:{SshEndpoint(i).Port},{keys[firstHost + i]}"));
+        File.WriteAllLines(
+            $"{Folder}/known_hosts", _members.Select((_, i) => $"[{SshEndpoint(i).Host}]:{SshEndpoint(i).Port},{keys[firstHost + i]}"));
         File.WriteAllLines($"{Folder}/ssh_config",
         [
             "User ubuntu", "IdentityFile key", "UserKnownHostsFile known_hosts", "BatchMode yes",

@@ -3,7 +3,8 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <summary>The scenarios for a running cluster.</summary>
 internal static class RunningCluster
 {
-    private const string SecondRun = NewCluster.Install + " | ForEach-Object { if ($_.Outcome -ne 'Unchanged') { throw \"$($_.Phases)\" } }";
+    private const string SecondRun =
+        NewCluster.Install + " | ForEach-Object { if ($_.Outcome -ne 'Unchanged') { throw \"$($_.Phases)\" } }";
 
     public static async IAsyncEnumerable<Row> QueriesAsync(Bench bench)
     {

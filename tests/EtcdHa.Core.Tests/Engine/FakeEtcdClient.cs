@@ -15,7 +15,10 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
     public long DbSize { get; set; } = 1000;
 
     public Task<EtcdEndpointHealth> CheckAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+        EtcdEndpoint endpoint,
+        EtcdClientCredentials credentials,
+        TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
     {
         EtcdEndpointHealth down = new() { Endpoint = endpoint.ToString(), Healthy = false, Took = default, Error = "connection refused" };
         EtcdMember? member = Running?.Members.First(m => m.Address == endpoint.Host);
@@ -35,12 +38,17 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
     }
 
     public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+        EtcdEndpoint endpoint,
+        EtcdClientCredentials credentials,
+        TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
         => Task.FromResult<IReadOnlyList<EtcdClusterMember>>(
-            [.. Running!.Members.Select(m => new EtcdClusterMember(IdOf(m), m.Name, [m.PeerUrl(Running)], [m.ClientUrl(Running)], IsLearner: false))]);
+            [.. Running!.Members.Select(
+                m => new EtcdClusterMember(IdOf(m), m.Name, [m.PeerUrl(Running)], [m.ClientUrl(Running)], IsLearner: false))]);
 
     public Task<EtcdDataHash> HashAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
         => Task.FromResult(new EtcdDataHash(1, 0, 1));
 
     public Task<T> CallAsync<T>(
@@ -62,15 +70,21 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
     }
 
     public Task MoveLeaderAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
         => throw new NotSupportedException();
 
     public Task ChangeMembersAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null,
+        CancellationToken cancellationToken = default)
         => throw new NotSupportedException();
 
     public Task SaveSnapshotAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, Stream destination, Action<long, long>? progress = null, CancellationToken cancellationToken = default)
+        EtcdEndpoint endpoint,
+        EtcdClientCredentials credentials,
+        Stream destination,
+        Action<long, long>? progress = null,
+        CancellationToken cancellationToken = default)
         => throw new NotSupportedException();
 
     private string IdOf(EtcdMember member) => EtcdIds.Hex(EtcdIds.MemberId(Running!, member));

@@ -55,17 +55,21 @@ internal sealed record FakeHealth : IEtcdClusterClient
     public Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         int query = QueryCount++;
-        return Task.FromResult<IReadOnlyList<EtcdEndpointHealth>>([.. topology.Members.Select((m, i) => Row(topology, m, i, IsHealthy(query, m)))
-            .Select(row => Answers(row.Member!) ? EditRow(row) : Silent(row))]);
+        return Task.FromResult<IReadOnlyList<EtcdEndpointHealth>>(
+            [.. topology.Members.Select((m, i) => Row(topology, m, i, IsHealthy(query, m)))
+                .Select(row => Answers(row.Member!) ? EditRow(row) : Silent(row))]);
     }
 
     public Task<EtcdEndpointHealth> CheckAsync(EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken)
         => Task.FromResult(Listed
             ?? new EtcdEndpointHealth { Endpoint = listed.ClientUrls[0], Healthy = false, Took = default, Error = "connection timed out" });
 
-    public Task<IReadOnlyList<EtcdClusterMember>?> MembersAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<EtcdClusterMember>?> MembersAsync(
+        EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
         => Task.FromResult<IReadOnlyList<EtcdClusterMember>?>(
-            Members ?? [.. topology.Members.Select((m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(topology)], [m.ClientUrl(topology)], IsLearner: false))]);
+            Members
+            ?? [.. topology.Members.Select(
+                (m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(topology)], [m.ClientUrl(topology)], IsLearner: false))]);
 
     public Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken)
     {
@@ -95,7 +99,15 @@ internal sealed record FakeHealth : IEtcdClusterClient
             : Maintenance(member, call.Name).ContinueWith(_ => default(T)!, TaskScheduler.Default);
 
     private static EtcdEndpointHealth Silent(EtcdEndpointHealth row)
-        => new() { Endpoint = row.Endpoint, Topology = row.Topology, Member = row.Member, Healthy = false, Took = default, Error = "timed out" };
+        => new()
+        {
+            Endpoint = row.Endpoint,
+            Topology = row.Topology,
+            Member = row.Member,
+            Healthy = false,
+            Took = default,
+            Error = "timed out",
+        };
 
     private EtcdEndpointHealth Row(EtcdTopology topology, EtcdMember member, int number, bool isHealthy) => new()
     {

@@ -8,7 +8,8 @@ internal static class KeyMaterial
     /// <summary>Returns the secret lines of the PEM, and the DER encoding and the private number in hex and base64.</summary>
     public static IEnumerable<string> Of(string pem)
     {
-        string[] lines = [.. pem.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(l => !l.StartsWith("-----", StringComparison.Ordinal))];
+        string[] lines =
+            [.. pem.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(l => !l.StartsWith("-----", StringComparison.Ordinal))];
         byte[] der = Convert.FromBase64String(string.Concat(lines));
         byte[] number = Number(pem);
 
@@ -17,7 +18,12 @@ internal static class KeyMaterial
         return ["PRIVATE KEY-----", .. secret, .. Texts(der), .. Texts(number)];
     }
 
-    private static string[] Texts(byte[] bytes) => [Convert.ToHexString(bytes), Convert.ToBase64String(bytes).TrimEnd('='), string.Join(':', bytes.Select(b => b.ToString("x2", System.Globalization.CultureInfo.InvariantCulture)))];
+    private static string[] Texts(byte[] bytes) =>
+    [
+        Convert.ToHexString(bytes),
+        Convert.ToBase64String(bytes).TrimEnd('='),
+        string.Join(':', bytes.Select(b => b.ToString("x2", System.Globalization.CultureInfo.InvariantCulture))),
+    ];
 
     private static byte[] Number(string pem)
     {

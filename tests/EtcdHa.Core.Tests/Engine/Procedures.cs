@@ -16,7 +16,9 @@ internal static class Procedures
     {
         try
         {
-            return (await Runner.RunAsync(WithRun(context), create, plan => confirm?.Invoke(plan.Full) ?? Task.FromResult(true), TestContext.Current.CancellationToken))!;
+            return (await Runner.RunAsync(
+                WithRun(context), create, plan => confirm?.Invoke(plan.Full) ?? Task.FromResult(true),
+                TestContext.Current.CancellationToken))!;
         }
         catch (ProcedureFailedException e) when (e.Cause.Error is EtcdHaException)
         {

@@ -49,7 +49,8 @@ public sealed class RunJournalTests
         await using var hosts = new ClusterHosts(ssh, _ => TestHost.Target);
         using var journal = new RunJournal(hostRun, TimeProvider.System);
         hosts.Begin(hostRun);
-        await journal.BeginAsync(cluster.StagingPath, isRequired: true, token => ClusterLock.AcquireAsync(hosts, cluster.Topology.Members, token), Token);
+        await journal.BeginAsync(
+            cluster.StagingPath, isRequired: true, token => ClusterLock.AcquireAsync(hosts, cluster.Topology.Members, token), Token);
         await begun();
     }
 }

@@ -11,12 +11,18 @@ public sealed class RunnerTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly List<string> _calls = [];
 
-    private ClusterContext Context => new(Make.Topology(), _folder["staging"], new ClusterHosts(null!, member => new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.Zero)), new FakeHealth());
+    private ClusterContext Context
+        => new(
+            Make.Topology(),
+            _folder["staging"],
+            new ClusterHosts(null!, member => new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.Zero)),
+            new FakeHealth());
 
     [Fact]
     public async Task All_preconditions_come_before_the_confirmation_and_again_under_the_locks()
     {
-        EtcdOperation run = await RunAsync(_ => [Changing("a"), Changing("b") with { Preconditions = [Step("check b")], Verify = Step("verify b") }]);
+        EtcdOperation run =
+            await RunAsync(_ => [Changing("a"), Changing("b") with { Preconditions = [Step("check b")], Verify = Step("verify b") }]);
 
         Assert.Equal(["observe", "check b", "confirm", "lock", "observe", "check b", "apply a", "apply b", "verify b"], _calls);
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
@@ -47,12 +53,18 @@ public sealed class RunnerTests : IDisposable
         EtcdOperation run = await RunAsync(context =>
         [
             Changing("a"),
-            Changing("b") with { Apply = throws ? Fail(EtcdError.MemberAlreadyHealthy) : _ => ReportHost(context), Verify = Step("verify b"), OnFailure = Step("undo b") },
+            Changing("b") with
+            {
+                Apply = throws ? Fail(EtcdError.MemberAlreadyHealthy) : _ => ReportHost(context),
+                Verify = Step("verify b"),
+                OnFailure = Step("undo b"),
+            },
             Changing("c"),
         ]);
 
         Assert.Equal(["apply a", "undo b"], _calls.TakeLast(2));
-        Assert.Equal([EtcdPhaseOutcome.Completed, EtcdPhaseOutcome.Failed, EtcdPhaseOutcome.NotStarted], run.Phases.Select(phase => phase.Outcome));
+        Assert.Equal(
+            [EtcdPhaseOutcome.Completed, EtcdPhaseOutcome.Failed, EtcdPhaseOutcome.NotStarted], run.Phases.Select(phase => phase.Outcome));
         Assert.Equal((EtcdRunOutcome.Failed, true), (run.Outcome, run.Quorum?.HasQuorum));
         Assert.Equal(EtcdRunState.Failed, WorkstationJournal.Read(_folder["staging"])[0].State);
     }
@@ -82,7 +94,8 @@ public sealed class RunnerTests : IDisposable
     {
         Failure leftOut = new(new EtcdClusterException(EtcdError.MemberAlreadyHealthy, "infra1"));
 
-        EtcdOperation run = await Context.RunAsync(context => new Listed(context, () => Plan([Changing("a")]) with { LeftOut = [leftOut] }));
+        EtcdOperation run =
+            await Context.RunAsync(context => new Listed(context, () => Plan([Changing("a")]) with { LeftOut = [leftOut] }));
 
         Assert.Equal((EtcdRunOutcome.Partial, "MemberAlreadyHealthy", "apply a"), (run.Outcome, Assert.Single(run.ErrorIds()), _calls[^1]));
     }
@@ -92,7 +105,11 @@ public sealed class RunnerTests : IDisposable
     {
         EtcdOperation run = await RunAsync(context =>
         [
-            Changing("a") with { Verify = token => Task.Run(() => context.Events.Incomplete(new EtcdClusterException(EtcdError.MemberAlreadyHealthy, "infra0")), token) },
+            Changing("a") with
+            {
+                Verify = token => Task.Run(
+                    () => context.Events.Incomplete(new EtcdClusterException(EtcdError.MemberAlreadyHealthy, "infra0")), token),
+            },
             Changing("b"),
         ]);
 
@@ -133,7 +150,8 @@ public sealed class RunnerTests : IDisposable
             Changing("c"),
         ]);
 
-        Assert.Equal((expected, "MemberAlreadyHealthy", canContinue), (run.Outcome, Assert.Single(run.ErrorIds()), _calls.Contains("apply c")));
+        Assert.Equal(
+            (expected, "MemberAlreadyHealthy", canContinue), (run.Outcome, Assert.Single(run.ErrorIds()), _calls.Contains("apply c")));
     }
 
     [Fact]
@@ -157,7 +175,8 @@ public sealed class RunnerTests : IDisposable
         Phase[] phases = [Changing("a") with { Apply = _ => stop.CancelAsync(), OnFailure = Step("undo a") }, Changing("b")];
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => Runner.RunAsync(Context.WithRun(), context => new Listed(context, () => Plan(phases)), _ => Task.FromResult(true), stop.Token));
+            () => Runner.RunAsync(
+                Context.WithRun(), context => new Listed(context, () => Plan(phases)), _ => Task.FromResult(true), stop.Token));
 
         Assert.Equal("observe", _calls[^1]);
         Assert.Equal(EtcdRunState.Stopped, WorkstationJournal.Read(_folder["staging"])[0].State);

@@ -41,7 +41,8 @@ internal sealed class RunningCluster : IAsyncDisposable
         string net = $"127.{Random.Shared.Next(16, 250)}.{Random.Shared.Next(0, 250)}";
 
         // A member on loopback has no default SSH target.
-        EtcdMember[] members = [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"{net}.{i + 2}") { SshTarget = new($"{net}.{i + 2}") })];
+        EtcdMember[] members =
+            [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"{net}.{i + 2}") { SshTarget = new($"{net}.{i + 2}") })];
         Topology = Make.Topology(members: members) with
         {
             KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
@@ -89,11 +90,15 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         foreach (string file in KubeadmCertificates.FilesOf(includeCaKey: false))
         {
-            _hosts[IndexOf(member)].Write(Pki + file, File.ReadAllText(Folder.HostFilePath(member, file)), file.EndsWith(".key", StringComparison.Ordinal) ? "600" : "644");
+            _hosts[IndexOf(member)].Write(
+                Pki + file,
+                File.ReadAllText(Folder.HostFilePath(member, file)),
+                file.EndsWith(".key", StringComparison.Ordinal) ? "600" : "644");
         }
     }
 
-    public string SerialOf(int member, string name) => CertificateDocument.TryRead(_hosts[member].Read($"{Pki}{name}.crt"), out _)!.SerialNumber;
+    public string SerialOf(int member, string name)
+        => CertificateDocument.TryRead(_hosts[member].Read($"{Pki}{name}.crt"), out _)!.SerialNumber;
 
     public bool IsSameProcess(int member) => !_etcds[member].HasExited;
 
@@ -136,7 +141,8 @@ internal sealed class RunningCluster : IAsyncDisposable
     public async Task RestartAsync()
     {
         await using ClusterHosts hosts = Connections();
-        var quorumGuard = new QuorumGuard(Topology, hosts, new FakeHealth(), new OperationSettings(), OperationLog.Silent, TimeProvider.System);
+        var quorumGuard = new QuorumGuard(
+            Topology, hosts, new FakeHealth(), new OperationSettings(), OperationLog.Silent, TimeProvider.System);
         EtcdMember member = Topology.Members[0];
         await MemberRestart.RunAsync(quorumGuard, await hosts.OpenAsync(member, Token), Topology, member, Token);
     }
@@ -219,7 +225,8 @@ internal sealed class RunningCluster : IAsyncDisposable
         {
             string signed = _files["signed.crt"];
             Assert.Equal(0, TestHost.Run(
-                "openssl", "x509", "-req", "-in", Folder.RequestPath(member, name), "-CA", Folder.CaCertificatePath, "-CAkey", _files["ca.key"],
+                "openssl", "x509", "-req", "-in", Folder.RequestPath(member, name),
+                "-CA", Folder.CaCertificatePath, "-CAkey", _files["ca.key"],
                 "-days", "365", "-copy_extensions", "copy", "-out", signed));
             new SignedCertificates(Folder, Topology, signed, DateTimeOffset.UtcNow).Import([member], force: false);
         }
@@ -283,8 +290,10 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         using IssuingCa issuer = IssuingCa.Read(File.ReadAllText(Folder.CaCertificatePath), Encoding.UTF8.GetBytes(caKey));
         CertificateProfile profile = KubeadmCertificates.LeafOf(Topology, Topology.Members[0], KubeadmCertificates.HealthcheckClientName);
-        using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset.UtcNow, TimeSpan.FromHours(1));
-        return new EtcdClientCredentials(File.ReadAllText(Folder.CaCertificatePath), made.Pem, Encoding.UTF8.GetString(made.KeyPem.Span).ToCharArray());
+        using PemWithKey made =
+            CertificateFactory.CreateLeaf(profile, issuer, EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset.UtcNow, TimeSpan.FromHours(1));
+        return new EtcdClientCredentials(
+            File.ReadAllText(Folder.CaCertificatePath), made.Pem, Encoding.UTF8.GetString(made.KeyPem.Span).ToCharArray());
     }
 
     private static SshTargetResolver Targets => new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
@@ -324,7 +333,10 @@ internal sealed class RunningCluster : IAsyncDisposable
             $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
             $"--listen-peer-urls={peers}", $"--initial-advertise-peer-urls={peers}",
             $"--initial-cluster={string.Join(',', Topology.Members.Select(m => $"{m.Name}=https://{m.Address}:2380"))}",
-            "--client-cert-auth=true", $"--trusted-ca-file={Pki}etcd/ca.crt", $"--cert-file={Pki}etcd/server.crt", $"--key-file={Pki}etcd/server.key",
+            "--client-cert-auth=true",
+            $"--trusted-ca-file={Pki}etcd/ca.crt",
+            $"--cert-file={Pki}etcd/server.crt",
+            $"--key-file={Pki}etcd/server.key",
             "--peer-client-cert-auth=true", $"--peer-trusted-ca-file={Pki}etcd/ca.crt",
             $"--peer-cert-file={Pki}etcd/peer.crt", $"--peer-key-file={Pki}etcd/peer.key", "--logger=zap", "--log-outputs=stderr",
             "--unsafe-no-fsync",

@@ -143,12 +143,14 @@ internal sealed class TestCluster : IAsyncDisposable
     public ClusterContext Context(ClusterHosts? hosts = null, IEtcdClusterClient? health = null)
         => new(Topology, StagingPath, hosts ?? Hosts, health ?? new FakeHealth()) { Events = Events };
 
-    public PlanRequest Request(EtcdPlanSettings? settings = null) => new(Topology, Chosen ?? Topology.Members, StagingPath, settings ?? new());
+    public PlanRequest Request(EtcdPlanSettings? settings = null)
+        => new(Topology, Chosen ?? Topology.Members, StagingPath, settings ?? new());
 
     public async Task<EtcdPlan?> TryPlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
     {
         await using ClusterHosts hosts = Connections();
-        return (await new ClusterPlanner(Context(hosts, health)).PlanAsync(Request(settings), TestContext.Current.CancellationToken)).CompletePlan;
+        return (await new ClusterPlanner(Context(hosts, health))
+            .PlanAsync(Request(settings), TestContext.Current.CancellationToken)).CompletePlan;
     }
 
     public async Task<EtcdPlan> PlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
@@ -158,16 +160,23 @@ internal sealed class TestCluster : IAsyncDisposable
         return Assert.IsType<EtcdPlan>(plan);
     }
 
-    /// <summary>Runs Install-EtcdCluster with the plan's topology. Hosts that fail go to <see cref="Failures"/>; other errors are thrown.</summary>
+    /// <summary>
+    /// Runs Install-EtcdCluster with the plan's topology. Hosts that fail go to <see cref="Failures"/>; other errors are thrown.
+    /// </summary>
     public Task<EtcdOperation> RunAsync(
-        EtcdPlan plan, Action<string>? verbose = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false, Action? atPrompt = null,
+        EtcdPlan plan, Action<string>? verbose = null, IEtcdClusterClient? health = null,
+        bool mayLoseQuorum = false, Action? atPrompt = null,
         CancellationToken cancellationToken = default)
         => RunAsync(
-            context => new InstallProcedure(context, Request(plan.Settings) with { Topology = plan.Topology }), verbose, health, mayLoseQuorum, atPrompt,
+            context => new InstallProcedure(context, Request(plan.Settings) with { Topology = plan.Topology }),
+            verbose, health, mayLoseQuorum, atPrompt,
             cancellationToken);
 
     public async Task<EtcdOperation> RunAsync(
-        Func<ClusterContext, Procedure> create, Action<string>? verbose = null, IEtcdClusterClient? health = null, bool mayLoseQuorum = false,
+        Func<ClusterContext, Procedure> create,
+        Action<string>? verbose = null,
+        IEtcdClusterClient? health = null,
+        bool mayLoseQuorum = false,
         Action? atPrompt = null, CancellationToken cancellationToken = default)
     {
         await using ClusterHosts hosts = Connections();
@@ -179,7 +188,8 @@ internal sealed class TestCluster : IAsyncDisposable
         try
         {
             return (await Runner.RunAsync(
-                context, create, ConfirmAsync, cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken))!;
+                context, create, ConfirmAsync,
+                cancellationToken.CanBeCanceled ? cancellationToken : TestContext.Current.CancellationToken))!;
         }
         catch (ProcedureFailedException e)
         {
@@ -234,6 +244,7 @@ internal sealed class TestCluster : IAsyncDisposable
     private sealed class Connector(TestCluster cluster) : ISshConnector
     {
         public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
-            => cluster[cluster.Topology.Members.First(m => m.Address == target.HostName).Name].Connector.ConnectAsync(target, cancellationToken);
+            => cluster[cluster.Topology.Members.First(m => m.Address == target.HostName).Name].Connector
+                .ConnectAsync(target, cancellationToken);
     }
 }

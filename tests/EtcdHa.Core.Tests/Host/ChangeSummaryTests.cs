@@ -12,5 +12,6 @@ public sealed class ChangeSummaryTests
     [InlineData(EtcdChange.Updated, EtcdChange.Created, EtcdChange.Updated, EtcdChange.Restarted)]
     [InlineData(EtcdChange.Restarted, EtcdChange.Unchanged, EtcdChange.Restarted)]
     public void The_changes_of_several_steps_are_summarized_as_one(EtcdChange expected, params EtcdChange[] steps)
-        => Assert.Equal(expected, ChangeSummary.Of(steps.Select(c => new EtcdStepResult { Action = "", Target = "", Change = c, Reason = "" })));
+        => Assert.Equal(
+            expected, ChangeSummary.Of(steps.Select(c => new EtcdStepResult { Action = "", Target = "", Change = c, Reason = "" })));
 }

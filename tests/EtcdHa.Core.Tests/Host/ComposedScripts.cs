@@ -54,10 +54,11 @@ public sealed partial class ComposedScripts : IDisposable
 
     private static string[] Check(string[] files)
     {
-        using Process check = Process.Start(new ProcessStartInfo("shellcheck", ["-s", "sh", "-S", "warning", "-f", "gcc", "-e", Excluded, .. files])
-        {
-            RedirectStandardOutput = true,
-        })!;
+        using Process check = Process.Start(
+            new ProcessStartInfo("shellcheck", ["-s", "sh", "-S", "warning", "-f", "gcc", "-e", Excluded, .. files])
+            {
+                RedirectStandardOutput = true,
+            })!;
         string[] found = check.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         check.WaitForExit();
         return found;

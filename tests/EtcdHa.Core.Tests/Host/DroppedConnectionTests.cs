@@ -32,7 +32,8 @@ public sealed class DroppedConnectionTests
 
     [Soak]
     [Fact]
-    public Task A_placement_is_retried_after_a_connection_drop_at_every_cut_point() => Fault03_A_placement_whose_input_is_cut_is_retried_over_a_new_connection();
+    public Task A_placement_is_retried_after_a_connection_drop_at_every_cut_point()
+        => Fault03_A_placement_whose_input_is_cut_is_retried_over_a_new_connection();
 
     [Integration]
     [Fact]
@@ -43,7 +44,8 @@ public sealed class DroppedConnectionTests
         foreach (int cut in Tier.Sample(ProtocolCuts.Of(sent), 7))
         {
             Restore(host);
-            FaultySshConnector connector = new(host.Shell) { OnCommand = command => command == 1 ? new SshFault { BreakInputAt = cut } : null };
+            FaultySshConnector connector =
+                new(host.Shell) { OnCommand = command => command == 1 ? new SshFault { BreakInputAt = cut } : null };
             HostSession session = await OpenAsync(connector);
 
             await session.PlaceAsync(changes, state, Token);
@@ -67,7 +69,8 @@ public sealed class DroppedConnectionTests
         foreach (int cut in (int[])[lines[1] + 1, lines[4] + 1, lines[5] + 50, lines[^1]])
         {
             Restore(host);
-            FaultySshConnector connector = new(host.Shell) { OnCommand = command => command == 1 ? new SshFault { BreakInputAt = cut, IsUnnoticed = true } : null };
+            FaultySshConnector connector =
+                new(host.Shell) { OnCommand = command => command == 1 ? new SshFault { BreakInputAt = cut, IsUnnoticed = true } : null };
             HostSession session = await OpenAsync(connector, TimeSpan.FromSeconds(0.3));
 
             await session.PlaceAsync(changes, state, Token);
@@ -87,7 +90,8 @@ public sealed class DroppedConnectionTests
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, _) = await PlanAsync(host);
-        FaultySshConnector connector = new(host.Shell) { OnCommand = command => command == 1 ? new SshFault { BreakOutputAt = cut } : null };
+        FaultySshConnector connector =
+            new(host.Shell) { OnCommand = command => command == 1 ? new SshFault { BreakOutputAt = cut } : null };
         HostSession session = await OpenAsync(connector);
 
         await session.PlaceAsync(changes, state, Token);
@@ -102,7 +106,8 @@ public sealed class DroppedConnectionTests
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, byte[] sent) = await PlanAsync(host);
-        FaultySshConnector connector = new(host.Shell) { OnCommand = command => command % 2 == 1 ? new SshFault { BreakInputAt = sent.Length / 2 } : null };
+        FaultySshConnector connector =
+            new(host.Shell) { OnCommand = command => command % 2 == 1 ? new SshFault { BreakInputAt = sent.Length / 2 } : null };
         await using HostSession session = await OpenAsync(connector);
 
         EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => session.PlaceAsync(changes, state, Token));
@@ -125,7 +130,8 @@ public sealed class DroppedConnectionTests
     public async Task Fault03_A_query_is_retried_but_a_script_that_may_have_changed_the_host_is_not()
     {
         await using TestHost host = await WithOldFilesAsync();
-        FaultySshConnector connector = new(host.Shell) { OnCommand = command => command % 3 == 1 ? new SshFault { BreakOutputAt = 50 } : null };
+        FaultySshConnector connector =
+            new(host.Shell) { OnCommand = command => command % 3 == 1 ? new SshFault { BreakOutputAt = 50 } : null };
         await using HostSession session = await OpenAsync(connector);
 
         HostState state = await session.ObserveAsync(Files, Token);
@@ -146,7 +152,8 @@ public sealed class DroppedConnectionTests
     [InlineData("SshConnectFailed", true)]
     [InlineData("SshAuthenticationFailed", false)]
     [InlineData("SshHostKeyChanged", false)]
-    public async Task A_reconnect_is_retried_after_a_network_error_but_not_after_an_authentication_or_host_key_error(string errorId, bool isRetried)
+    public async Task A_reconnect_is_retried_after_a_network_error_but_not_after_an_authentication_or_host_key_error(
+        string errorId, bool isRetried)
     {
         FaultySshConnector connector = new(FakeSshTransport.Scripted(_ => (0, "", "")))
         {
@@ -175,7 +182,8 @@ public sealed class DroppedConnectionTests
     [InlineData("SshConnectTimeout", 1)]
     public async Task A_dropped_handshake_is_retried_but_an_unreachable_host_fails_immediately(string errorId, int attempts)
     {
-        FaultySshConnector connector = new(FakeSshTransport.Broken()) { OnConnect = _ => new EtcdSshException(Enum.Parse<EtcdError>(errorId), "x", "y") };
+        FaultySshConnector connector =
+            new(FakeSshTransport.Broken()) { OnConnect = _ => new EtcdSshException(Enum.Parse<EtcdError>(errorId), "x", "y") };
 
         Assert.Equal(errorId, (await Assert.ThrowsAsync<EtcdSshException>(() => OpenAsync(connector))).ErrorId);
 
@@ -186,7 +194,8 @@ public sealed class DroppedConnectionTests
     public async Task A_timeout_and_a_sudo_refusal_are_not_retried()
     {
         FaultySshConnector connector = new(FakeSshTransport.Broken()) { OnCommand = _ => new SshFault { Stalls = true } };
-        await using HostSession session = await OpenAsync(connector, target: TestHost.Target with { CommandTimeout = TimeSpan.FromMilliseconds(50) });
+        await using HostSession session =
+            await OpenAsync(connector, target: TestHost.Target with { CommandTimeout = TimeSpan.FromMilliseconds(50) });
         EtcdTimeoutException timeout = await Assert.ThrowsAsync<EtcdTimeoutException>(() => session.ObserveAsync([], Token));
         Assert.Equal(("RemoteCommandTimeout", 2), (timeout.ErrorId, connector.Commands));
 
@@ -205,7 +214,8 @@ public sealed class DroppedConnectionTests
             connector, TestHost.Target, null, Token, policy: new ReconnectPolicy([TimeSpan.FromMinutes(5)]));
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(100));
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => session.ObserveAsync([], cancel.Token).WaitAsync(TimeSpan.FromSeconds(60), Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => session.ObserveAsync([], cancel.Token).WaitAsync(TimeSpan.FromSeconds(60), Token));
 
         Assert.Equal(1, connector.Connections);
     }
@@ -236,9 +246,10 @@ public sealed class DroppedConnectionTests
         }
     }
 
-    private Task<HostSession> OpenAsync(ISshConnector connector, TimeSpan pause = default, ResolvedSshTarget? target = null) => HostSession.OpenAsync(
-        connector, target ?? TestHost.Target, TestHost.RunOf("20261126T104227Z-00000002"), Token,
-        new OperationLog(_verbose.Enqueue, _ => { }), new ReconnectPolicy([pause, pause]));
+    private Task<HostSession> OpenAsync(ISshConnector connector, TimeSpan pause = default, ResolvedSshTarget? target = null)
+        => HostSession.OpenAsync(
+            connector, target ?? TestHost.Target, TestHost.RunOf("20261126T104227Z-00000002"), Token,
+            new OperationLog(_verbose.Enqueue, _ => { }), new ReconnectPolicy([pause, pause]));
 
     private static async Task<(IReadOnlyList<StepChange> Changes, HostState State, byte[] Sent)> PlanAsync(TestHost host)
     {

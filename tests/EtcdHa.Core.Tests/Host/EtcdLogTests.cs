@@ -6,9 +6,11 @@ namespace EtcdHa.Core.Tests.Host;
 public sealed class EtcdLogTests
 {
     private const string FatalMessage = "member b3a4986d80afe339 has already been bootstrapped";
-    private const string Zap = """{"level":"fatal","ts":"2026-11-26T15:14:43.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"member b3a4986d80afe339 has already been bootstrapped","stacktrace":"go.etcd.io/etcd"}""";
+    private const string Zap =
+        """{"level":"fatal","ts":"2026-11-26T15:14:43.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"member b3a4986d80afe339 has already been bootstrapped","stacktrace":"go.etcd.io/etcd"}""";
     private const string Capnslog = "2026-11-26 15:14:43.123456 C | etcdmain: " + FatalMessage;
-    private const string Chatter = """{"level":"info","ts":"2026-11-26T15:14:42.900Z","msg":"opened backend db","path":"/var/lib/etcd/member/snap/db"}""";
+    private const string Chatter =
+        """{"level":"info","ts":"2026-11-26T15:14:42.900Z","msg":"opened backend db","path":"/var/lib/etcd/member/snap/db"}""";
 
     [Theory]
     [InlineData("{0}")]
@@ -36,7 +38,9 @@ public sealed class EtcdLogTests
 
     [Fact]
     public void A_repeated_fatal_error_is_reported_once_and_takes_precedence_over_later_errors()
-        => Assert.Equal("discovery failed: " + FatalMessage, Of(Zap, Chatter, Zap, """{"level":"error","msg":"later"}""", """{"level":"warn","msg":"last"}"""));
+        => Assert.Equal(
+            "discovery failed: " + FatalMessage,
+            Of(Zap, Chatter, Zap, """{"level":"error","msg":"later"}""", """{"level":"warn","msg":"last"}"""));
 
     [Theory]
     [InlineData(false, "flag provided but not defined: -no-such")]
@@ -46,7 +50,13 @@ public sealed class EtcdLogTests
 
     [Fact]
     public void A_flag_error_is_reported_instead_of_the_usage_text()
-        => Assert.Equal("flag provided but not defined: -no-such", Of("flag provided but not defined: -no-such", "Usage:", "  etcd grpc-proxy", "    Run the stateless etcd v3 gRPC L7 reverse proxy."));
+        => Assert.Equal(
+            "flag provided but not defined: -no-such",
+            Of(
+                "flag provided but not defined: -no-such",
+                "Usage:",
+                "  etcd grpc-proxy",
+                "    Run the stateless etcd v3 gRPC L7 reverse proxy."));
 
     [Theory]
     [InlineData("panic: invalid freelist page: 0, page type is unknown<00>")]
@@ -66,8 +76,19 @@ public sealed class EtcdLogTests
     [Fact]
     public void Only_lines_from_after_the_restart_are_quoted()
     {
-        string[] older = ["ne that was cut", "2026-11-26T15:14:42.999999000Z stderr F a", "2026-11-26T16:14:42+01:00 stderr F b", """{"log":"c","time":"2026-11-26T15:14:42Z"}"""];
-        string[] newer = ["2026-11-26T15:14:43.123456789Z stderr F d", "2026-11-26T14:14:44.1-01:00 stderr F e", """{"log":"f","time":"2026-11-26T15:14:44.123456789Z"}"""];
+        string[] older =
+        [
+            "ne that was cut",
+            "2026-11-26T15:14:42.999999000Z stderr F a",
+            "2026-11-26T16:14:42+01:00 stderr F b",
+            """{"log":"c","time":"2026-11-26T15:14:42Z"}""",
+        ];
+        string[] newer =
+        [
+            "2026-11-26T15:14:43.123456789Z stderr F d",
+            "2026-11-26T14:14:44.1-01:00 stderr F e",
+            """{"log":"f","time":"2026-11-26T15:14:44.123456789Z"}""",
+        ];
 
         Assert.Equal(newer, EtcdLog.Since([.. older, .. newer], new DateTimeOffset(2026, 11, 26, 15, 14, 43, TimeSpan.Zero)));
     }

@@ -22,30 +22,38 @@ public sealed class HostAnswerFuzzTests
 
     // Fragments of real responses, and values that a host should never send.
     private static readonly Gen<string> Piece = Gen.Elements(
-        "user", "path", "unit", "file", "directory", "absent", "other", "|", "|", "|", "\n", "\n", "\r\n", "root:root", "600", "888", "7777777777777777", "-1",
-        "18446744073709551615", "1764154000", "kubelet", "v1.33.13", "socket", "containerd", "/run/containerd/containerd.sock", "containerd-config", "[plugins", "]",
-        "disabled_plugins = [", "SystemdCgroup = true", "crt", "pub", "found", "unreadable", "TUlJ", "=", "loaded", "active", "running", "enabled", "\x1f", "\0", "\u001b[31m",
-        "lock", "run", "beat", "expiry", "now", "busy", "earlier", "journal", "step", "done", "stopped", "end", "since", "pid", "data", "member", "wal", "empty", "changes",
+        "user", "path", "unit", "file", "directory", "absent", "other", "|", "|", "|", "\n", "\n", "\r\n",
+        "root:root", "600", "888", "7777777777777777", "-1",
+        "18446744073709551615", "1764154000", "kubelet", "v1.33.13", "socket", "containerd", "/run/containerd/containerd.sock",
+        "containerd-config", "[plugins", "]",
+        "disabled_plugins = [", "SystemdCgroup = true", "crt", "pub", "found", "unreadable", "TUlJ", "=", "loaded", "active", "running",
+        "enabled", "\x1f", "\0", "\u001b[31m",
+        "lock", "run", "beat", "expiry", "now", "busy", "earlier", "journal", "step", "done", "stopped", "end", "since", "pid", "data",
+        "member", "wal", "empty", "changes",
         "E1126 10:00:00.000000       1 server.go:1] failed", "\uFFFD", "\uD800", "é", " ", "'", "\"", "$(reboot)", "begun|");
 
     private static readonly Gen<string> Text = Piece.ListOf().Select(pieces => string.Concat(pieces));
 
     private static readonly Gen<byte[]> Bytes = Gen.Frequency(
-        (3, Gen.Elements($"{Marker} begin\n", $"\n{Marker} end 0\n", $"{Marker} end ", $"\n{Marker} end 99999999999999999999\n", $"\n{Marker} end -1\n", Marker, "\n", "0", "x", "\0")
-            .ListOf().Select(pieces => Encoding.ASCII.GetBytes(string.Concat(pieces)))),
+        (3,
+            Gen.Elements(
+                $"{Marker} begin\n", $"\n{Marker} end 0\n", $"{Marker} end ", $"\n{Marker} end 99999999999999999999\n",
+                $"\n{Marker} end -1\n", Marker, "\n", "0", "x", "\0")
+                .ListOf().Select(pieces => Encoding.ASCII.GetBytes(string.Concat(pieces)))),
         (1, ArbMap.Default.GeneratorFor<byte[]>()));
 
     [Fact]
-    public void A_frame_with_any_content_is_decoded_unchanged_despite_surrounding_noise() => Prop.ForAll(Bytes.ToArbitrary(), Bytes.ToArbitrary(), (noise, content) =>
-    {
-        // This marker occurs in neither the noise nor the content.
-        byte[] own = Encoding.ASCII.GetBytes("EtcdHaFEDCBA");
-        byte[] stream = [.. noise, .. own, .. " begin\n"u8, .. content, .. "\n"u8, .. own, .. " end 7\n"u8, .. noise];
+    public void A_frame_with_any_content_is_decoded_unchanged_despite_surrounding_noise()
+        => Prop.ForAll(Bytes.ToArbitrary(), Bytes.ToArbitrary(), (noise, content) =>
+        {
+            // This marker occurs in neither the noise nor the content.
+            byte[] own = Encoding.ASCII.GetBytes("EtcdHaFEDCBA");
+            byte[] stream = [.. noise, .. own, .. " begin\n"u8, .. content, .. "\n"u8, .. own, .. " end 7\n"u8, .. noise];
 
-        int? code = RemoteShellProtocol.Decode(stream, "EtcdHaFEDCBA", out ReadOnlySpan<byte> read);
+            int? code = RemoteShellProtocol.Decode(stream, "EtcdHaFEDCBA", out ReadOnlySpan<byte> read);
 
-        return code == 7 && read.SequenceEqual(content);
-    }).Check(Seeded);
+            return code == 7 && read.SequenceEqual(content);
+        }).Check(Seeded);
 
     [Fact]
     public void Decoding_any_stream_gives_bounded_output_and_no_negative_exit_code() => Prop.ForAll(Bytes.ToArbitrary(), stream =>
@@ -56,12 +64,17 @@ public sealed class HostAnswerFuzzTests
 
     [Fact]
     public void A_shell_returns_output_or_throws_a_module_exception_for_any_response() =>
-        Prop.ForAll(Bytes.ToArbitrary(), Bytes.ToArbitrary(), Gen.Elements<int?>(null, 0, 1, 121, 123, 127, 255).ToArbitrary(), (output, error, status) =>
-        {
-            FakeSshTransport transport = new((_, _) => Task.FromResult(new SshExecResult(status, null, output, error)));
-            RemoteShell shell = new(transport, "infra0", markerSource: () => Marker);
-            IgnoreModuleException(() => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, CancellationToken.None).GetAwaiter().GetResult());
-        }).Check(Seeded);
+        Prop.ForAll(
+            Bytes.ToArbitrary(),
+            Bytes.ToArbitrary(),
+            Gen.Elements<int?>(null, 0, 1, 121, 123, 127, 255).ToArbitrary(),
+            (output, error, status) =>
+            {
+                FakeSshTransport transport = new((_, _) => Task.FromResult(new SshExecResult(status, null, output, error)));
+                RemoteShell shell = new(transport, "infra0", markerSource: () => Marker);
+                IgnoreModuleException(() => shell
+                    .RunAsync(new RemoteScript("try", "true") { AsRoot = true }, CancellationToken.None).GetAwaiter().GetResult());
+            }).Check(Seeded);
 
     [Fact]
     public void Response_parsers_throw_only_module_exceptions_for_any_text()
@@ -86,12 +99,17 @@ public sealed class HostAnswerFuzzTests
     [Fact]
     public void Response_parsers_throw_only_module_exceptions_for_any_number()
     {
-        Gen<string> number = Gen.Elements("0", "644", "999", "888", "18446744073709551615", "9223372036854775807", "99999999999", "", "-1", "x");
+        Gen<string> number =
+            Gen.Elements("0", "644", "999", "888", "18446744073709551615", "9223372036854775807", "99999999999", "", "-1", "x");
         Prop.ForAll(number.ToArbitrary(), number.ToArbitrary(), number.ToArbitrary(), (a, b, c) =>
         {
             IgnoreModuleException(() => StatScript.Read(
-                Answer($"user|u|g|/h\npath|file|root:root|{a}|{b}|x\nunit|loaded|active|running|enabled|{c}|\x1fkubelet\x1f"), ["/etc/a"], ["kubelet.service"]));
-            IgnoreModuleException(() => RunJournalReader.ReadAll(Answer($"now|{a}|{b}\nlock|run|1\nlock|pid|{c}\nlock|beat|{b}\nlock|expiry|{c}\nlock|since|{a}\njournal|run|2\njournal|step|{a}|x\njournal|done|{b}|{c}\njournal|end|{c}")));
+                Answer($"user|u|g|/h\npath|file|root:root|{a}|{b}|x\nunit|loaded|active|running|enabled|{c}|\x1fkubelet\x1f"),
+                ["/etc/a"],
+                ["kubelet.service"]));
+            IgnoreModuleException(() => RunJournalReader.ReadAll(Answer(
+                $"now|{a}|{b}\nlock|run|1\nlock|pid|{c}\nlock|beat|{b}\nlock|expiry|{c}\nlock|since|{a}\njournal|run|2\n"
+                + $"journal|step|{a}|x\njournal|done|{b}|{c}\njournal|end|{c}")));
         }).Check(Seeded);
     }
 
@@ -109,7 +127,8 @@ public sealed class HostAnswerFuzzTests
     {
         string[] garbage =
         [
-            "\n", "\r\n", "\0", "\u001b]0;title\u0007", "begin\n", "end 0\n", Marker, new string('#', 100_000), "Last login: Thu Nov 26\n", "user|evil|evil|/evil\n",
+            "\n", "\r\n", "\0", "\u001b]0;title\u0007", "begin\n", "end 0\n", Marker, new string('#', 100_000),
+            "Last login: Thu Nov 26\n", "user|evil|evil|/evil\n",
             "path|file|root:root|600|1|x\n", "bash: warning: setlocale: LC_ALL: cannot change locale\n",
         ];
         foreach (string before in garbage)
@@ -121,7 +140,8 @@ public sealed class HostAnswerFuzzTests
                     SshExecResult answer = FakeSshTransport.Framed(command, 3, "user|u|g|/home/u\n", "said", before);
                     return Task.FromResult(answer with { Output = (byte[])[.. answer.Output.Span, .. Encoding.UTF8.GetBytes(behind)] });
                 });
-                RemoteOutput read = await new RemoteShell(transport, "infra0").RunAsync(new RemoteScript("look", "true"), TestContext.Current.CancellationToken);
+                RemoteOutput read = await new RemoteShell(transport, "infra0")
+                    .RunAsync(new RemoteScript("look", "true"), TestContext.Current.CancellationToken);
                 Assert.Equal((3, "said"), (read.ExitCode, read.ErrorText));
                 Assert.Equal("u", StatScript.Read(read.Answer, [], []).User);
             }
@@ -147,14 +167,18 @@ public sealed class HostAnswerFuzzTests
             return Task.FromResult(answer with { Output = output });
         });
         RemoteShell shell = new(transport, "infra0");
-        int length = FakeSshTransport.Framed(new FakeCommand("", RemoteShellProtocol.Encode(new RemoteScript("look", "true"), new string('A', 38))), 0, text, "").Output.Length;
+        int length = FakeSshTransport.Framed(
+            new FakeCommand("", RemoteShellProtocol.Encode(new RemoteScript("look", "true"), new string('A', 38))),
+            0, text, "").Output.Length;
         foreach (bool cut in (bool[])[true, false])
         {
             isCut = cut;
             for (position = 0; position < length; position++)
             {
                 IgnoreModuleException(() => StatScript.Read(
-                    shell.RunAsync(new RemoteScript("look", "true"), CancellationToken.None).GetAwaiter().GetResult().Answer, ["/etc/a"], []));
+                    shell.RunAsync(new RemoteScript("look", "true"), CancellationToken.None).GetAwaiter().GetResult().Answer,
+                    ["/etc/a"],
+                    []));
             }
         }
     }

@@ -27,7 +27,8 @@ internal sealed class HostNamespaces : IAsyncDisposable
     {
         // Process 1 ignores SIGCHLD, so that the kernel reaps the orphans.
         Process unshare = Process.Start(new ProcessStartInfo(
-            "unshare", ["--pid", "--fork", "--mount-proc", "/usr/bin/dash", "-c", $"{mounts} && echo ready && exec env --ignore-signal=CHLD cat"])
+            "unshare",
+            ["--pid", "--fork", "--mount-proc", "/usr/bin/dash", "-c", $"{mounts} && echo ready && exec env --ignore-signal=CHLD cat"])
         { RedirectStandardInput = true, RedirectStandardOutput = true })!;
         Assert.Equal("ready", await unshare.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
         return new HostNamespaces(unshare);
@@ -55,8 +56,12 @@ internal sealed class HostProcess : IDisposable
     public HostProcess(HostNamespaces host, string[] command)
     {
         _host = host;
-        _launcher = Process.Start(new ProcessStartInfo(host.Enter[0], [.. host.Enter[1..], "/usr/bin/dash", "-c", Launcher, "launcher", .. command])
-        { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        _launcher = Process.Start(
+            new ProcessStartInfo(host.Enter[0], [.. host.Enter[1..], "/usr/bin/dash", "-c", Launcher, "launcher", .. command])
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            })!;
         Id = int.Parse(_launcher.StandardOutput.ReadLine()!, CultureInfo.InvariantCulture);
         HangGuard.Until(() => HasExited || (Read("cmdline").Split('\0') is [not ("" or "setsid"), ..] words && !words.Contains(Launcher)));
     }
@@ -68,7 +73,8 @@ internal sealed class HostProcess : IDisposable
 
     public bool HasExited => _launcher.HasExited;
 
-    public void Signal(string signal) => TestHost.Run(_host.Enter[0], [.. _host.Enter[1..], "/usr/bin/dash", "-c", $"kill -{signal} -{Id}"]);
+    public void Signal(string signal)
+        => TestHost.Run(_host.Enter[0], [.. _host.Enter[1..], "/usr/bin/dash", "-c", $"kill -{signal} -{Id}"]);
 
     /// <summary>Kills the process group and waits for the process to exit.</summary>
     public void Kill()

@@ -39,10 +39,15 @@ public sealed class MemberFactsTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(MemberSteps.KubeadmConfigPath, "a: \u001b[2J\u202eb\r\n\tc\r", owner: "1000:1000");
 
-        Assert.Equal("a: \uFFFD[2J\uFFFDb\r\n\tc\uFFFD", (await ObserveAsync(host, MemberSteps.KubeadmConfigPath)).Texts[MemberSteps.KubeadmConfigPath]);
+        Assert.Equal(
+            "a: \uFFFD[2J\uFFFDb\r\n\tc\uFFFD",
+            (await ObserveAsync(host, MemberSteps.KubeadmConfigPath)).Texts[MemberSteps.KubeadmConfigPath]);
     }
 
     private static Task<MemberFacts> ObserveAsync(TestHost host, string path) => MemberFacts.AtAsync(
-        host.Session, TestHost.FirstMember(Samples.Guide()), [new HostQuery("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] }], [path],
+        host.Session,
+        TestHost.FirstMember(Samples.Guide()),
+        [new HostQuery("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] }],
+        [path],
         TestContext.Current.CancellationToken);
 }

@@ -13,11 +13,13 @@ public sealed class PollTests
     [InlineData(3, 99, 3)]
     [InlineData(3, 2, 2)]
     [InlineData(3, 1, 1)]
-    public async Task The_last_observation_is_returned_when_the_state_is_reached_or_the_timeout_expires(int timeout, int reachedAt, int expected)
+    public async Task The_last_observation_is_returned_when_the_state_is_reached_or_the_timeout_expires(
+        int timeout, int reachedAt, int expected)
     {
         var poll = new Poll(_clock, TimeSpan.FromSeconds(timeout), TimeSpan.Zero);
 
-        Assert.Equal(expected, await poll.UntilAsync(ObserveForOneSecond, number => number == reachedAt, TestContext.Current.CancellationToken));
+        Assert.Equal(
+            expected, await poll.UntilAsync(ObserveForOneSecond, number => number == reachedAt, TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -36,7 +38,8 @@ public sealed class PollTests
     public async Task Cancellation_interrupts_a_pause()
     {
         using var cancellation = new CancellationTokenSource();
-        Task<int> wait = new Poll(_clock, TimeSpan.MaxValue, TimeSpan.FromSeconds(10)).UntilAsync(ObserveForOneSecond, _ => false, cancellation.Token);
+        Task<int> wait = new Poll(_clock, TimeSpan.MaxValue, TimeSpan.FromSeconds(10))
+            .UntilAsync(ObserveForOneSecond, _ => false, cancellation.Token);
 
         await cancellation.CancelAsync();
 

@@ -20,7 +20,8 @@ public sealed class ProcessStartTests
             File.SetLastWriteTimeUtc(host[CaPath], DateTime.UtcNow.AddHours(hours));
             Assert.Equal(
                 isTooOld,
-                await host.Session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, CaPath), TestContext.Current.CancellationToken));
+                await host.Session.QueryAsync(
+                    ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, CaPath), TestContext.Current.CancellationToken));
         }
 
         Assert.True(await host.Session.QueryAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));

@@ -12,7 +12,9 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host;
 
-/// <summary>Values reach a shell through <see cref="PosixShell"/> only, and commands reach a host through <see cref="RemoteShell"/> only.</summary>
+/// <summary>
+/// Values reach a shell through <see cref="PosixShell"/> only, and commands reach a host through <see cref="RemoteShell"/> only.
+/// </summary>
 public sealed partial class ShellTextTests
 {
     // Has the characters that can break out of a command line: unquoted, in single quotes, or in double quotes.
@@ -31,7 +33,11 @@ public sealed partial class ShellTextTests
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },
         { "data directory", DataDirectoryState.Query(Samples.Guide() with { DataDirectory = Hostile }, Samples.Guide().Members[0]).Script },
         { "etcds", EtcdProcess.Query(Samples.Guide() with { DataDirectory = Hostile }).Script },
-        { "backup", BackupScript.For(Samples.Guide() with { DataDirectory = Hostile, CertificatesDirectory = Hostile }, Samples.Guide().Members[0], new()) },
+        {
+            "backup",
+            BackupScript.For(
+                Samples.Guide() with { DataDirectory = Hostile, CertificatesDirectory = Hostile }, Samples.Guide().Members[0], new()),
+        },
         { "lock", HostLockScript.Wrap(Run(), false, Hostile, Hostile, [Hostile], "true\n") },
         { "lock taken", HostLockScript.Acquire(Run(), true) },
         { "lock kept", HostLockScript.Heartbeat(Run()) + HostLockScript.Release(Run()) },
@@ -52,7 +58,8 @@ public sealed partial class ShellTextTests
 
     private static HostRun Run() => new(new RunIdentity(Hostile, Hostile, 1, Hostile, Hostile), OperationLog.Silent);
 
-    private static HostState State() => new("infra0", "ubuntu", "ubuntu", Hostile, new Dictionary<string, PathState>(), new Dictionary<string, UnitState>());
+    private static HostState State()
+        => new("infra0", "ubuntu", "ubuntu", Hostile, new Dictionary<string, PathState>(), new Dictionary<string, UnitState>());
 
     private static IReadOnlyList<StepChange> Changes()
     {

@@ -19,9 +19,11 @@ internal sealed class TestHost : IAsyncDisposable
 {
     public const string HostName = "ubuntu@10.0.0.6";
 
-    public static readonly ResolvedSshTarget Target = new("10.0.0.6", 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5));
+    public static readonly ResolvedSshTarget Target =
+        new("10.0.0.6", 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(5));
 
-    private static readonly Lazy<bool> CanUnshare = new(() => Environment.IsPrivilegedProcess && Run("unshare", "--pid", "--fork", "--mount-proc", "true") == 0);
+    private static readonly Lazy<bool> CanUnshare =
+        new(() => Environment.IsPrivilegedProcess && Run("unshare", "--pid", "--fork", "--mount-proc", "true") == 0);
 
     private readonly LocalShellTransport _shell;
     private readonly RecordingTransport _transport;
@@ -42,7 +44,8 @@ internal sealed class TestHost : IAsyncDisposable
         // The SSH user needs access to the home directory and the programs.
         Run("chmod", "755", Root, _shell.Bin);
         Run("chown", "1000:1000", HomeOfUser);
-        File.WriteAllText(Path.Combine(Root, "etc/passwd"), $"root:x:0:0::{_shell.Home}:/bin/sh\nubuntu:x:1000:1000::{HomeOfUser}:/bin/sh\n");
+        File.WriteAllText(
+            Path.Combine(Root, "etc/passwd"), $"root:x:0:0::{_shell.Home}:/bin/sh\nubuntu:x:1000:1000::{HomeOfUser}:/bin/sh\n");
         File.WriteAllText(Path.Combine(Root, "etc/group"), "root:x:0:\nubuntu:x:1000:\n");
         InstallSudo();
         InstallSystemd();
@@ -82,7 +85,8 @@ internal sealed class TestHost : IAsyncDisposable
         Assert.SkipUnless(File.Exists(shell), shell + " is not installed");
         var host = new TestHost(shell);
         host._namespaces = await HostNamespaces.CreateAsync(
-            $"cd {host.Root} && mount --bind etc /etc && mount --bind var-lib /var/lib && mount --bind cgroup /sys/fs/cgroup && mount --bind run /run");
+            $"cd {host.Root} && mount --bind etc /etc && mount --bind var-lib /var/lib "
+            + $"&& mount --bind cgroup /sys/fs/cgroup && mount --bind run /run");
         host._shell.Launcher = [.. host.Namespaces.Enter, "/usr/bin/env", "-C", host._shell.Home];
         host._session = await host.OpenAsync("20261126T104227Z-00000001");
         return host;
@@ -102,10 +106,12 @@ internal sealed class TestHost : IAsyncDisposable
 
     /// <summary>Opens another session. It is read-only if <paramref name="run"/> is null.</summary>
     public Task<HostSession> OpenAsync(HostRun? run) => HostSession.OpenAsync(
-        new FakeSshConnector(_ => _transport), Target, run, TestContext.Current.CancellationToken, OperationLog.Silent, ReconnectPolicy.Never);
+        new FakeSshConnector(_ => _transport), Target, run, TestContext.Current.CancellationToken,
+        OperationLog.Silent, ReconnectPolicy.Never);
 
     /// <summary>A topology's first member on this host.</summary>
-    public static MemberTarget FirstMember(EtcdTopology topology, string stagingPath = "/staging") => new(topology, topology.Members[0], HostName, stagingPath);
+    public static MemberTarget FirstMember(EtcdTopology topology, string stagingPath = "/staging")
+        => new(topology, topology.Members[0], HostName, stagingPath);
 
     /// <summary>Maps a path on the host to its path on this machine.</summary>
     public string this[string path]
@@ -150,19 +156,26 @@ internal sealed class TestHost : IAsyncDisposable
         return holder;
     }
 
-    /// <summary>Sets whether the host finds the kubelet's healthz port open. All hosts share this machine's network, so no port is opened.</summary>
+    /// <summary>
+    /// Sets whether the host finds the kubelet's healthz port open. All hosts share this machine's network, so no port is opened.
+    /// </summary>
     public void KubeletPort(bool isOpen)
     {
-        File.WriteAllText(Path.Combine(Root, "tcp"), isOpen ? "   0: 0100007F:2808 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1\n" : "");
+        File.WriteAllText(
+            Path.Combine(Root, "tcp"),
+            isOpen ? "   0: 0100007F:2808 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1\n" : "");
         Install("grep", $"case $* in *:2808*/proc/net/tcp) set -- \"$1\" \"$2\" {Root}/tcp ;; esac; exec /usr/bin/grep \"$@\"");
     }
 
     /// <summary>
     /// Sets the kubelet's state in systemctl. A restart runs <paramref name="onRestart"/>, with the state file in <c>$unit</c>.
     /// </summary>
-    public void Unit(string load = "loaded", string active = "active", string sub = "running", string file = "enabled", int pid = 0, string onRestart = "")
+    public void Unit(
+        string load = "loaded", string active = "active", string sub = "running",
+        string file = "enabled", int pid = 0, string onRestart = "")
     {
-        File.WriteAllText(Path.Combine(Root, "unit"), $"LoadState={load}\nActiveState={active}\nSubState={sub}\nUnitFileState={file}\nMainPID={pid}\n");
+        File.WriteAllText(
+            Path.Combine(Root, "unit"), $"LoadState={load}\nActiveState={active}\nSubState={sub}\nUnitFileState={file}\nMainPID={pid}\n");
         File.WriteAllText(Path.Combine(Root, "restart"), $"unit={Root}/unit\n{onRestart}\n");
     }
 
@@ -184,7 +197,8 @@ internal sealed class TestHost : IAsyncDisposable
     /// <summary>Owner, mode and kind as stat prints them.</summary>
     public string Stat(string path)
     {
-        using Process stat = Process.Start(new ProcessStartInfo("stat", ["-c", "%u:%g %a %F", this[path]]) { RedirectStandardOutput = true })!;
+        using Process stat =
+            Process.Start(new ProcessStartInfo("stat", ["-c", "%u:%g %a %F", this[path]]) { RedirectStandardOutput = true })!;
         return stat.StandardOutput.ReadToEnd().Trim();
     }
 
@@ -267,7 +281,8 @@ internal sealed class TestHost : IAsyncDisposable
 
         public IReadOnlyList<(string, byte[], SshExecResult?)> Traffic => _traffic;
 
-        public async Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
+        public async Task<SshExecResult> ExecuteAsync(
+            string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
         {
             byte[] input = standardInput.ToArray();
             ComposedScripts.Add(input);

@@ -33,7 +33,9 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.All(second, r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal(before, Contents());
         Assert.Equal(8, before.Count);
-        Assert.Equal(("CN=infra0", _temporary["staging/infra0/pki/etcd/server.csr"], _temporary["staging/infra0/pki/etcd/server.key"]), (first[0].Subject, first[0].Path, first[0].KeyPath));
+        Assert.Equal(
+            ("CN=infra0", _temporary["staging/infra0/pki/etcd/server.csr"], _temporary["staging/infra0/pki/etcd/server.key"]),
+            (first[0].Subject, first[0].Path, first[0].KeyPath));
         Assert.Equal(["infra0", "localhost", "10.0.0.6", "127.0.0.1", "::1"], first[0].SubjectAlternativeName);
         Assert.Equal(["serverAuth", "clientAuth"], first[0].ExtendedKeyUsage);
         if (!OperatingSystem.IsWindows())
@@ -48,16 +50,21 @@ public sealed class CertificateRequestTests : IDisposable
     [InlineData("v1.36.3", EtcdKeyAlgorithm.Rsa2048, "Subject: CN = kube-etcd-healthcheck-client")]
     [InlineData("v1.36.3", EtcdKeyAlgorithm.EcdsaP384, "Subject: CN = kube-etcd-healthcheck-client")]
     [InlineData("v1.28.15", EtcdKeyAlgorithm.EcdsaP256, "Subject: O = system:masters, CN = kube-etcd-healthcheck-client")]
-    public async Task OpenSSL_verifies_a_CSR_and_shows_the_subject_and_extensions_that_kubeadm_uses(string version, EtcdKeyAlgorithm algorithm, string subject)
+    public async Task OpenSSL_verifies_a_CSR_and_shows_the_subject_and_extensions_that_kubeadm_uses(
+        string version, EtcdKeyAlgorithm algorithm, string subject)
     {
         await OpenSsl.RequireAsync();
         EtcdTopology topology = _topology with { KubernetesVersion = version, KeyAlgorithm = algorithm };
-        IReadOnlyList<EtcdCertificateRequest> requests = await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default);
+        IReadOnlyList<EtcdCertificateRequest> requests =
+            await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default);
         string server = (await OpenSsl.RunAsync("req", "-in", requests[0].Path, "-noout", "-text", "-verify", "-nameopt", "oneline"))!;
         string client = (await OpenSsl.RunAsync("req", "-in", requests[2].Path, "-noout", "-text", "-verify", "-nameopt", "oneline"))!;
 
         Assert.Contains("verify OK", server, StringComparison.Ordinal);
-        Assert.Contains("DNS:infra0, DNS:localhost, IP Address:10.0.0.6, IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1", server, StringComparison.Ordinal);
+        Assert.Contains(
+            "DNS:infra0, DNS:localhost, IP Address:10.0.0.6, IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1",
+            server,
+            StringComparison.Ordinal);
         Assert.Contains("Digital Signature, Key Encipherment", server, StringComparison.Ordinal);
         Assert.Contains("TLS Web Server Authentication, TLS Web Client Authentication", server, StringComparison.Ordinal);
         Assert.Contains("verify OK", client, StringComparison.Ordinal);
@@ -69,7 +76,8 @@ public sealed class CertificateRequestTests : IDisposable
     public async Task Invalid_requests_are_refused_with_file_and_difference_and_recreated_by_force()
     {
         await Ensure();
-        IReadOnlyList<EtcdCertificateRequest> other = await _staging.Requests(_topology, _topology.Members[1]).EnsureAsync(CertificateReplacement.None, default);
+        IReadOnlyList<EtcdCertificateRequest> other =
+            await _staging.Requests(_topology, _topology.Members[1]).EnsureAsync(CertificateReplacement.None, default);
         File.Delete(_staging.KeyPath(Infra0, KubeadmCertificates.ServerName));
         File.Copy(other[1].KeyPath, _staging.KeyPath(Infra0, KubeadmCertificates.PeerName), overwrite: true);
         File.WriteAllText(_staging.RequestPath(Infra0, KubeadmCertificates.HealthcheckClientName), "x");
@@ -104,7 +112,8 @@ public sealed class CertificateRequestTests : IDisposable
         string key = File.ReadAllText(first[0].KeyPath);
         File.Delete(first[0].Path);
 
-        Assert.Equal([EtcdChange.Created, EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], (await Ensure()).Select(r => r.Status));
+        Assert.Equal(
+            [EtcdChange.Created, EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], (await Ensure()).Select(r => r.Status));
         Assert.Equal(key, File.ReadAllText(first[0].KeyPath));
     }
 
@@ -116,12 +125,14 @@ public sealed class CertificateRequestTests : IDisposable
     {
         await OpenSsl.RequireAsync();
         EtcdTopology topology = _topology with { KeyAlgorithm = algorithm };
-        IReadOnlyList<EtcdCertificateRequest> requests = await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default);
+        IReadOnlyList<EtcdCertificateRequest> requests =
+            await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default);
         await StageForeignCaAsync();
         string[] signed = [.. await Task.WhenAll(requests.Select(r => Sign(r)))];
         Assert.Null(_staging.Certificates(topology, Infra0, Now).Find([]));
 
-        List<EtcdMemberCertificate> imported = [.. signed.SelectMany(f => new SignedCertificates(_staging, topology, f, Now).Import([Infra0], force: false))];
+        List<EtcdMemberCertificate> imported =
+            [.. signed.SelectMany(f => new SignedCertificates(_staging, topology, f, Now).Import([Infra0], force: false))];
         EtcdCertificateSet set = _staging.Certificates(topology, Infra0, Now).Find(imported)!;
 
         Assert.Equal(KubeadmCertificates.LeafNames, set.Certificates.Select(c => c.Name));
@@ -130,13 +141,21 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.False(File.Exists(_staging.CaKeyPath));
 
         // A second import changes nothing, and New-EtcdCertificateSet would find the set valid.
-        Assert.All(signed.SelectMany(f => new SignedCertificates(_staging, topology, f, Now).Import([Infra0], force: false)), c => Assert.Equal(EtcdChange.Unchanged, c.Status));
-        Assert.Equal(EtcdChange.Unchanged, (await _staging.Certificates(topology, Infra0, Now).EnsureAsync(CertificateReplacement.None, default)).Status);
-        Assert.All(await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
+        Assert.All(
+            signed.SelectMany(f => new SignedCertificates(_staging, topology, f, Now).Import([Infra0], force: false)),
+            c => Assert.Equal(EtcdChange.Unchanged, c.Status));
+        Assert.Equal(
+            EtcdChange.Unchanged,
+            (await _staging.Certificates(topology, Infra0, Now).EnsureAsync(CertificateReplacement.None, default)).Status);
+        Assert.All(
+            await _staging.Requests(topology, Infra0).EnsureAsync(CertificateReplacement.None, default),
+            r => Assert.Equal(EtcdChange.Unchanged, r.Status));
 
         // The CA key is neither copied to the first host nor expected there. The CSRs are not copied either.
         _staging.WriteKubeadmConfig(Infra0, "config");
-        Assert.Equal(KubeadmCertificates.FilesOf(false), StagedMember.Read(_staging.Path, Infra0, includeCaKey: true).Pki.Select(f => f.RelativePath));
+        Assert.Equal(
+            KubeadmCertificates.FilesOf(false),
+            StagedMember.Read(_staging.Path, Infra0, includeCaKey: true).Pki.Select(f => f.RelativePath));
         Assert.False(StagedMember.Expect(_staging.Path, Infra0, includesCaKey: true).IncludesCaKey);
     }
 
@@ -152,7 +171,9 @@ public sealed class CertificateRequestTests : IDisposable
         File.WriteAllText(bundle, "noise\n" + string.Concat(signed.Reverse().Append(_staging.CaCertificatePath).Select(File.ReadAllText)));
 
         Assert.Empty(new SignedCertificates(_staging, _topology, bundle, Now).Import([_topology.Members[1]], force: false));
-        Assert.Equal(KubeadmCertificates.LeafNames, new SignedCertificates(_staging, _topology, bundle, Now).Import([Infra0], force: false).Select(c => c.Name).Reverse());
+        Assert.Equal(
+            KubeadmCertificates.LeafNames,
+            new SignedCertificates(_staging, _topology, bundle, Now).Import([Infra0], force: false).Select(c => c.Name).Reverse());
         Assert.Single(Pem.Certificates(File.ReadAllText(_staging.CertificatePath(Infra0, KubeadmCertificates.ServerName))));
     }
 
@@ -196,9 +217,13 @@ public sealed class CertificateRequestTests : IDisposable
         string second = await Sign(requests[0]);
 
         Assert.Equal("CertificateAlreadyExists", Refused(second).ErrorId);
-        Assert.Equal(EtcdChange.Updated, Assert.Single(new SignedCertificates(_staging, _topology, second, Now).Import([Infra0], force: true)).Status);
+        Assert.Equal(
+            EtcdChange.Updated,
+            Assert.Single(new SignedCertificates(_staging, _topology, second, Now).Import([Infra0], force: true)).Status);
         File.WriteAllText(_staging.CertificatePath(Infra0, KubeadmCertificates.ServerName), "garbage");
-        Assert.Equal(EtcdChange.Updated, Assert.Single(new SignedCertificates(_staging, _topology, first, Now).Import([Infra0], force: false)).Status);
+        Assert.Equal(
+            EtcdChange.Updated,
+            Assert.Single(new SignedCertificates(_staging, _topology, first, Now).Import([Infra0], force: false)).Status);
     }
 
     [Integration]
@@ -231,7 +256,8 @@ public sealed class CertificateRequestTests : IDisposable
         _staging.WriteKubeadmConfig(Infra0, "config");
         File.Delete(_staging.CaKeyPath);
 
-        EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedMember.Read(_staging.Path, Infra0, includeCaKey: true));
+        EtcdStagingException error =
+            Assert.Throws<EtcdStagingException>(() => StagedMember.Read(_staging.Path, Infra0, includeCaKey: true));
         Assert.Equal("StagingCaKeyMissing", error.ErrorId);
         Assert.Contains("-ExcludeCaKey", error.RecommendedAction, StringComparison.Ordinal);
         Assert.True(StagedMember.Expect(_staging.Path, Infra0, includesCaKey: true).IncludesCaKey);
@@ -247,7 +273,8 @@ public sealed class CertificateRequestTests : IDisposable
     }
 
     private EtcdCertificateException Refused(string file, DateTimeOffset? now = null)
-        => Assert.Throws<EtcdCertificateException>(() => new SignedCertificates(_staging, _topology, file, now ?? Now).Import([Infra0], force: false));
+        => Assert.Throws<EtcdCertificateException>(
+            () => new SignedCertificates(_staging, _topology, file, now ?? Now).Import([Infra0], force: false));
 
     private Task<IReadOnlyList<EtcdCertificateRequest>> Ensure(CertificateReplacement replacement = CertificateReplacement.None)
         => _staging.Requests(_topology, Infra0).EnsureAsync(replacement, default);
@@ -256,7 +283,8 @@ public sealed class CertificateRequestTests : IDisposable
     private async Task StageForeignCaAsync()
     {
         await OpenSsl.RunAsync(
-            "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", _temporary["ca.key"], "-out", _temporary["ca.crt"], "-days", "365", "-subj", "/O=Example/CN=Example etcd CA",
+            "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", _temporary["ca.key"], "-out", _temporary["ca.crt"], "-days", "365",
+            "-subj", "/O=Example/CN=Example etcd CA",
             "-addext", "keyUsage=critical,keyCertSign,cRLSign");
         Assert.False(_staging.Ca.Import(_temporary["ca.crt"], null, DateTimeOffset.UtcNow, force: true).HasKey);
     }
@@ -265,7 +293,11 @@ public sealed class CertificateRequestTests : IDisposable
     {
         string file = _temporary[string.Create(CultureInfo.InvariantCulture, $"{Guid.NewGuid():N}.crt")];
         string[] copy = copyExtensions ? ["-copy_extensions", "copy"] : [];
-        await OpenSsl.RunAsync(["x509", "-req", "-in", request.Path, "-CA", _temporary["ca.crt"], "-CAkey", _temporary["ca.key"], "-days", "30", "-out", file, .. copy]);
+        await OpenSsl.RunAsync(
+            [
+                "x509", "-req", "-in", request.Path, "-CA", _temporary["ca.crt"], "-CAkey", _temporary["ca.key"],
+                "-days", "30", "-out", file, .. copy,
+            ]);
         return file;
     }
 

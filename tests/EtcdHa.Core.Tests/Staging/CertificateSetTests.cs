@@ -41,7 +41,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
         Assert.Equal((ServerCertificate, ServerKey, "CN=infra0"), (server.Path, server.KeyPath, server.Subject));
         Assert.Equal(["infra0", "localhost", "10.0.0.6", "127.0.0.1", "::1"], server.SubjectAlternativeName);
         Assert.Equal(new DateTimeOffset(2027, 11, 23, 5, 19, 51, TimeSpan.Zero), set.NotAfter);
-        Assert.Equal(File.ReadAllText(_staging.CaCertificatePath), File.ReadAllText(_staging.CertificatePath(Infra0, KubeadmCertificates.CaName)));
+        Assert.Equal(
+            File.ReadAllText(_staging.CaCertificatePath), File.ReadAllText(_staging.CertificatePath(Infra0, KubeadmCertificates.CaName)));
     }
 
     // Case 1.
@@ -72,7 +73,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
     public async Task A_set_whose_keys_were_all_removed_has_its_own_error_and_can_be_reissued()
     {
         await Ensure();
-        foreach (string key in Directory.GetFiles(Path.GetDirectoryName(Path.GetDirectoryName(ServerKey))!, "*.key", SearchOption.AllDirectories))
+        foreach (string key in Directory.GetFiles(
+            Path.GetDirectoryName(Path.GetDirectoryName(ServerKey))!, "*.key", SearchOption.AllDirectories))
         {
             File.Delete(key);
         }
@@ -92,7 +94,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
         EtcdCertificateSet set = await Ensure();
 
         Assert.Equal(EtcdChange.Updated, set.Status);
-        Assert.Equal([EtcdChange.Created, EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], set.Certificates.Select(c => c.Status));
+        Assert.Equal(
+            [EtcdChange.Created, EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], set.Certificates.Select(c => c.Status));
         Assert.Equal(key, File.ReadAllText(ServerKey));
         Assert.Equal(EtcdChange.Unchanged, (await Ensure()).Status);
     }
@@ -132,7 +135,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await Ensure();
         EtcdTopology changed = _topology with { ServerCertSans = ["infra0.example.com"], PeerCertSans = ["10.9.9.9"] };
 
-        EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => _staging.Certificates(changed, Infra0, Make.Now).EnsureAsync(CertificateReplacement.None, default));
+        EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(
+            () => _staging.Certificates(changed, Infra0, Make.Now).EnsureAsync(CertificateReplacement.None, default));
         Assert.Equal("CertificateSetInvalid", error.ErrorId);
         Assert.Equal(Infra0, error.Subject);
         Assert.Contains("etcd/server.crt: SAN missing: DNS infra0.example.com", error.Message, StringComparison.Ordinal);
@@ -156,7 +160,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure());
 
         Assert.Equal("CaKeyMissing", error.ErrorId);
-        Assert.Contains("infra0: etcd/server, etcd/peer, etcd/healthcheck-client, apiserver-etcd-client", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "infra0: etcd/server, etcd/peer, etcd/healthcheck-client, apiserver-etcd-client", error.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_temporary["staging/infra0"]));
     }
 
@@ -234,11 +239,15 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await Ensure();
         Dictionary<string, string> before = Contents();
         EtcdTopology changed = _topology with { ServerCertSans = ["infra0.example.com"] };
-        EtcdCertificateSet set = await _staging.Certificates(changed, Infra0, Make.Now).EnsureAsync(CertificateReplacement.Invalid, default);
+        EtcdCertificateSet set =
+            await _staging.Certificates(changed, Infra0, Make.Now).EnsureAsync(CertificateReplacement.Invalid, default);
 
         Assert.Equal(EtcdChange.Updated, set.Status);
-        Assert.Equal([EtcdChange.Updated, EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], set.Certificates.Select(c => c.Status));
-        Assert.Equal([ServerCertificate, ServerKey], Contents().Where(f => before[f.Key] != f.Value).Select(f => f.Key).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            [EtcdChange.Updated, EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], set.Certificates.Select(c => c.Status));
+        Assert.Equal(
+            [ServerCertificate, ServerKey],
+            Contents().Where(f => before[f.Key] != f.Value).Select(f => f.Key).Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -258,7 +267,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
     public async Task A_canceled_run_writes_nothing()
     {
         using CancellationTokenSource source = new();
-        Task<EtcdCertificateSet> run = _staging.Certificates(Make.Topology(EtcdKeyAlgorithm.Rsa3072), Infra0, Make.Now).EnsureAsync(CertificateReplacement.None, source.Token);
+        Task<EtcdCertificateSet> run = _staging.Certificates(Make.Topology(EtcdKeyAlgorithm.Rsa3072), Infra0, Make.Now)
+            .EnsureAsync(CertificateReplacement.None, source.Token);
         await source.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
@@ -268,7 +278,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
     [Fact]
     public async Task Certificates_for_several_members_can_be_issued_in_parallel()
     {
-        EtcdCertificateSet[] sets = await Task.WhenAll(_topology.Members.Select(m => _staging.Certificates(_topology, m, Make.Now).EnsureAsync(CertificateReplacement.None, default)));
+        EtcdCertificateSet[] sets = await Task.WhenAll(
+            _topology.Members.Select(m => _staging.Certificates(_topology, m, Make.Now).EnsureAsync(CertificateReplacement.None, default)));
 
         Assert.All(sets, s => Assert.Equal(EtcdChange.Created, s.Status));
         Assert.Equal(12, sets.SelectMany(s => s.Certificates).Select(c => c.SerialNumber).Distinct().Count());

@@ -21,18 +21,27 @@ public sealed class OpenSslTests : IDisposable
         EtcdTopology topology = Make.Topology(algorithm);
         EtcdMember member = topology.Members[0];
         await staging.Ca.EnsureAsync(topology, DateTimeOffset.UtcNow, default);
-        EtcdCertificateSet set = await staging.Certificates(topology, member, DateTimeOffset.UtcNow).EnsureAsync(CertificateReplacement.None, default);
+        EtcdCertificateSet set =
+            await staging.Certificates(topology, member, DateTimeOffset.UtcNow).EnsureAsync(CertificateReplacement.None, default);
 
         foreach (EtcdCertificate certificate in set.Certificates)
         {
             bool isClient = !certificate.SubjectAlternativeName.Any();
-            Assert.Equal($"{certificate.Path}: OK", await OpenSsl.RunAsync("verify", "-x509_strict", "-purpose", isClient ? "sslclient" : "sslserver", "-CAfile", staging.CaCertificatePath, certificate.Path));
-            Assert.Equal(await OpenSsl.RunAsync("x509", "-in", certificate.Path, "-noout", "-pubkey"), await OpenSsl.RunAsync("pkey", "-in", certificate.KeyPath!, "-pubout"));
+            Assert.Equal(
+                $"{certificate.Path}: OK",
+                await OpenSsl.RunAsync(
+                    "verify", "-x509_strict", "-purpose", isClient ? "sslclient" : "sslserver",
+                    "-CAfile", staging.CaCertificatePath, certificate.Path));
+            Assert.Equal(
+                await OpenSsl.RunAsync("x509", "-in", certificate.Path, "-noout", "-pubkey"),
+                await OpenSsl.RunAsync("pkey", "-in", certificate.KeyPath!, "-pubout"));
             await AssertShownAlike($"{golden}/pki/{certificate.Name}.crt", certificate.Path);
         }
 
         await AssertShownAlike($"{golden}/pki/etcd/ca.crt", staging.CaCertificatePath);
-        Assert.Equal(await OpenSsl.RunAsync("x509", "-in", staging.CaCertificatePath, "-noout", "-pubkey"), await OpenSsl.RunAsync("pkey", "-in", staging.CaKeyPath, "-pubout"));
+        Assert.Equal(
+            await OpenSsl.RunAsync("x509", "-in", staging.CaCertificatePath, "-noout", "-pubkey"),
+            await OpenSsl.RunAsync("pkey", "-in", staging.CaKeyPath, "-pubout"));
     }
 
     private static async Task AssertShownAlike(string golden, string ours)

@@ -82,7 +82,8 @@ public sealed class StagedCaTests : IDisposable
     {
         await Ensure();
         await _staging.Certificates(_topology, _topology.Members[0], Make.Now).EnsureAsync(CertificateReplacement.None, default);
-        File.Copy(_staging.CertificatePath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.CaCertificatePath, overwrite: true);
+        File.Copy(
+            _staging.CertificatePath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.CaCertificatePath, overwrite: true);
         File.Copy(_staging.KeyPath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.CaKeyPath, overwrite: true);
 
         EtcdCertificateException error = await AssertWrong("CertificateNotCa", Ensure);
@@ -102,13 +103,16 @@ public sealed class StagedCaTests : IDisposable
         Assert.Contains("New-EtcdCertificateAuthority", error.RecommendedAction, StringComparison.Ordinal);
         foreach (EtcdMember member in _topology.Members)
         {
-            await AssertWrong("CertificateExpired", () => _staging.Certificates(_topology, member, later).EnsureAsync(CertificateReplacement.Invalid, default));
+            await AssertWrong(
+                "CertificateExpired",
+                () => _staging.Certificates(_topology, member, later).EnsureAsync(CertificateReplacement.Invalid, default));
         }
 
         File.Delete(_staging.CaCertificatePath);
         File.Delete(_staging.CaKeyPath);
         Assert.Equal(EtcdChange.Created, (await Ensure(later)).Status);
-        EtcdCertificateSet reissued = await _staging.Certificates(_topology, _topology.Members[0], later).EnsureAsync(CertificateReplacement.Invalid, default);
+        EtcdCertificateSet reissued =
+            await _staging.Certificates(_topology, _topology.Members[0], later).EnsureAsync(CertificateReplacement.Invalid, default);
         Assert.All(reissued.Certificates, c => Assert.Equal(EtcdChange.Updated, c.Status));
     }
 
@@ -133,7 +137,8 @@ public sealed class StagedCaTests : IDisposable
     [Fact]
     public async Task A_canceled_CA_creation_writes_nothing()
     {
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _staging.Ca.EnsureAsync(_topology, Make.Now, new CancellationToken(canceled: true)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => _staging.Ca.EnsureAsync(_topology, Make.Now, new CancellationToken(canceled: true)));
         Assert.False(Directory.Exists(_staging.Path));
     }
 
@@ -141,13 +146,16 @@ public sealed class StagedCaTests : IDisposable
     public async Task Concurrent_runs_create_only_one_CA()
     {
         Task<EtcdCertificateAuthority>[] runs = [.. Enumerable.Range(0, 8).Select(_ => Ensure())];
-        await ((Task)Task.WhenAll(runs)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await ((Task)Task.WhenAll(runs))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
         Assert.Equal(1, runs.Count(r => r.IsCompletedSuccessfully && r.Result.Status == EtcdChange.Created));
         Assert.All(runs.Where(r => r.IsFaulted), r => Assert.IsAssignableFrom<EtcdHaException>(r.Exception!.InnerException));
         Assert.True(_staging.Ca.Read(Make.Now).HasKey);
         // The certificate, the key and .gitignore.
-        Assert.Equal(3, Directory.GetFiles(_staging.Path, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 }).Length);
+        Assert.Equal(
+            3,
+            Directory.GetFiles(_staging.Path, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 }).Length);
     }
 
     [Fact]
@@ -221,7 +229,8 @@ public sealed class StagedCaTests : IDisposable
         Import(source.Pem, Make.KeyText(source));
         File.Delete(_staging.CaCertificatePath);
 
-        Assert.Equal("CaAlreadyExists", Assert.Throws<EtcdCertificateException>(() => Import(stranger.Pem, Make.KeyText(stranger))).ErrorId);
+        Assert.Equal(
+            "CaAlreadyExists", Assert.Throws<EtcdCertificateException>(() => Import(stranger.Pem, Make.KeyText(stranger))).ErrorId);
         EtcdCertificateAuthority complete = Import(source.Pem, null);
         Assert.Equal((true, EtcdChange.Updated), (complete.HasKey, complete.Status));
     }
@@ -239,7 +248,9 @@ public sealed class StagedCaTests : IDisposable
         Assert.Equal("CertificateNotYetValid", ImportError(source.Pem, null, Make.Now.AddYears(-1)));
         Assert.Equal("CertificateUnreadable", ImportError("", null, Make.Now));
         Assert.Equal("KeyAlgorithmUnsupported", ImportError(Foreign.Ed25519Ca, null, Make.Now.AddDays(1)));
-        Assert.Equal("CertificateFileUnreadable", Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Import(_temporary["none.crt"], null, Make.Now, false)).ErrorId);
+        Assert.Equal(
+            "CertificateFileUnreadable",
+            Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Import(_temporary["none.crt"], null, Make.Now, false)).ErrorId);
         Assert.False(Directory.Exists(_staging.Path));
     }
 

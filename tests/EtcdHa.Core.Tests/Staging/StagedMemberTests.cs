@@ -53,7 +53,9 @@ public sealed class StagedMemberTests : IDisposable
         File.Move(_folder["infra0/pki/etcd/server.key"], _folder["elsewhere.key"]);
         File.CreateSymbolicLink(_folder["infra0/pki/etcd/server.key"], _folder["elsewhere.key"]);
 
-        Assert.Equal("StagingPathIsLink", Assert.Throws<EtcdStagingException>(() => StagedMember.Read(_folder.Path, Member, includeCaKey: false)).ErrorId);
+        Assert.Equal(
+            "StagingPathIsLink",
+            Assert.Throws<EtcdStagingException>(() => StagedMember.Read(_folder.Path, Member, includeCaKey: false)).ErrorId);
     }
 
     [Fact]
@@ -65,8 +67,11 @@ public sealed class StagedMemberTests : IDisposable
         ExpectedFiles expected = StagedMember.Expect(_folder.Path, Member, includesCaKey: false);
         ExpectedFiles nothing = StagedMember.Expect(_folder["other"], Member, includesCaKey: true);
 
-        Assert.Equal(["apiserver-etcd-client.key", "etcd/healthcheck-client.key", "etcd/server.key"], expected.Keys.Keys.Order(StringComparer.Ordinal));
-        Assert.True(CertificateChecks.IsKeyOf(File.ReadAllText(_folder["infra0/pki/etcd/server.crt"]), expected.Keys["etcd/server.key"].Key));
+        Assert.Equal(
+            ["apiserver-etcd-client.key", "etcd/healthcheck-client.key", "etcd/server.key"],
+            expected.Keys.Keys.Order(StringComparer.Ordinal));
+        Assert.True(
+            CertificateChecks.IsKeyOf(File.ReadAllText(_folder["infra0/pki/etcd/server.crt"]), expected.Keys["etcd/server.key"].Key));
         Assert.Equal("config"u8.ToArray(), expected.KubeadmConfig!.Value.ToArray());
         Assert.Equal((true, true, 0), (nothing.KubeadmConfig is null, nothing.CaSha256 is null, nothing.Keys.Count));
     }
@@ -76,23 +81,32 @@ public sealed class StagedMemberTests : IDisposable
     public async Task Client_files_are_read_and_a_missing_or_unreadable_one_is_named()
     {
         await StageAsync();
-        string[] files = [_folder["pki/etcd/ca.crt"], _folder["infra0/pki/etcd/healthcheck-client.crt"], _folder["infra0/pki/etcd/healthcheck-client.key"]];
+        string[] files =
+        [
+            _folder["pki/etcd/ca.crt"],
+            _folder["infra0/pki/etcd/healthcheck-client.crt"],
+            _folder["infra0/pki/etcd/healthcheck-client.key"],
+        ];
         using (EtcdClientCredentials credentials = ClientCertificateFiles.Read(files[0], files[1], files[2]))
         {
             Assert.NotNull(credentials);
         }
 
-        EtcdCertificateException missing = Assert.Throws<EtcdCertificateException>(() => ClientCertificateFiles.Read(files[0], files[1], files[2] + "x"));
+        EtcdCertificateException missing =
+            Assert.Throws<EtcdCertificateException>(() => ClientCertificateFiles.Read(files[0], files[1], files[2] + "x"));
         Assert.Equal(("ClientCertificateMissing", (object)(files[2] + "x")), (missing.ErrorId, missing.Subject));
         Assert.SkipUnless(OperatingSystem.IsLinux(), "/proc is Linux's");
-        Assert.Equal("ClientCertificateUnreadable", Assert.Throws<EtcdCertificateException>(() => ClientCertificateFiles.Read(files[0], files[1], "/proc/self/mem")).ErrorId);
+        Assert.Equal(
+            "ClientCertificateUnreadable",
+            Assert.Throws<EtcdCertificateException>(() => ClientCertificateFiles.Read(files[0], files[1], "/proc/self/mem")).ErrorId);
     }
 
     private async Task StageAsync()
     {
         var folder = new StagingFolder(_folder.Path);
         await folder.Ca.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
-        await folder.Certificates(_topology, Member, Make.Now).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
+        await folder.Certificates(_topology, Member, Make.Now)
+            .EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
         folder.WriteKubeadmConfig(Member, "config");
     }
 }

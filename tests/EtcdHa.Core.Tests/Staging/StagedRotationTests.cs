@@ -35,13 +35,16 @@ public sealed class StagedRotationTests : IDisposable
 
         foreach ((EtcdCaRotationPhase pass, string trusted) in new[]
         {
-            (EtcdCaRotationPhase.TrustBoth, oldPem + newPem), (EtcdCaRotationPhase.Reissue, newPem + oldPem), (EtcdCaRotationPhase.RemoveOldCa, newPem),
+            (EtcdCaRotationPhase.TrustBoth, oldPem + newPem),
+            (EtcdCaRotationPhase.Reissue, newPem + oldPem),
+            (EtcdCaRotationPhase.RemoveOldCa, newPem),
         })
         {
             _rotation.Enter(pass, _topology);
             Assert.Equal(pass, _rotation.CurrentPhase);
             Assert.Equal(trusted, File.ReadAllText(_staging.CaCertificatePath));
-            Assert.All(_topology.Members, m => Assert.Equal(trusted, File.ReadAllText(_staging.CertificatePath(m, KubeadmCertificates.CaName))));
+            Assert.All(
+                _topology.Members, m => Assert.Equal(trusted, File.ReadAllText(_staging.CertificatePath(m, KubeadmCertificates.CaName))));
             Assert.Equal(pass == EtcdCaRotationPhase.TrustBoth, File.ReadAllText(_staging.CaKeyPath) == oldKey);
 
             // During the rotation, the folder has a CA with its key, and member certificates that a trusted CA has signed.
@@ -68,7 +71,9 @@ public sealed class StagedRotationTests : IDisposable
         var back = new StagedRotation(_staging, isRollback: true);
         foreach ((EtcdCaRotationPhase forward, EtcdCaRotationPhase begun) in new[]
         {
-            (EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue), (EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.TrustBoth), (EtcdCaRotationPhase.RemoveOldCa, EtcdCaRotationPhase.TrustBoth),
+            (EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue),
+            (EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.TrustBoth),
+            (EtcdCaRotationPhase.RemoveOldCa, EtcdCaRotationPhase.TrustBoth),
         })
         {
             _rotation.Enter(forward, _topology);
@@ -185,7 +190,8 @@ public sealed class StagedRotationTests : IDisposable
         await _staging.Ca.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         foreach (EtcdMember member in _topology.Members)
         {
-            await _staging.Certificates(_topology, member, Make.Now).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
+            await _staging.Certificates(_topology, member, Make.Now)
+                .EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
         }
     }
 

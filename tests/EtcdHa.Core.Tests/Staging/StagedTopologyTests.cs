@@ -59,7 +59,8 @@ public sealed class StagedTopologyTests
         byte[] first = File.ReadAllBytes(Path.Combine(staging, "topology.yaml"));
         TopologyStore.WriteStaged(TopologyStore.WithStaged(With(given), staging), staging);
 
-        Assert.Equal(result switch { "none" => null, "made" => "etcd-cluster-" + new string('0', 32), _ => result }, resolved.InitialClusterToken);
+        Assert.Equal(
+            result switch { "none" => null, "made" => "etcd-cluster-" + new string('0', 32), _ => result }, resolved.InitialClusterToken);
         Assert.Equal(first, File.ReadAllBytes(Path.Combine(staging, "topology.yaml")));
     }
 
@@ -96,7 +97,8 @@ public sealed class StagedTopologyTests
     {
         "none" => Samples.Guide(),
         "new" => Samples.Guide() with { IsTokenGenerated = true },
-        _ when token.StartsWith("made:", StringComparison.Ordinal) => Samples.Guide() with { InitialClusterToken = token[5..], IsTokenGenerated = true },
+        _ when token.StartsWith("made:", StringComparison.Ordinal)
+            => Samples.Guide() with { InitialClusterToken = token[5..], IsTokenGenerated = true },
         _ => Samples.Guide() with { InitialClusterToken = token },
     };
 }

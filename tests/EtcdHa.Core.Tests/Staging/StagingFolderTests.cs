@@ -30,7 +30,8 @@ public sealed class StagingFolderTests : IDisposable
             File.WriteAllText(Path.Combine(_staging.Path, name), "");
         }
 
-        Assert.Equal("StagingPathIsKubernetesDirectory", Assert.Throws<EtcdStagingException>(() => _staging.RemoveKeys(keepCaKey: false)).ErrorId);
+        Assert.Equal(
+            "StagingPathIsKubernetesDirectory", Assert.Throws<EtcdStagingException>(() => _staging.RemoveKeys(keepCaKey: false)).ErrorId);
         Assert.Equal("StagingPathIsKubernetesDirectory", Assert.Throws<EtcdStagingException>(_staging.Remove).ErrorId);
         Assert.All(files, name => Assert.True(File.Exists(Path.Combine(_staging.Path, name))));
     }
@@ -69,7 +70,9 @@ public sealed class StagingFolderTests : IDisposable
         await Fill();
         Assert.Equal("700", Mode(_temporary["staging"]));
         Assert.All(Directory.EnumerateDirectories(_staging.Path, "*", SearchOption.AllDirectories), d => Assert.Equal("700", Mode(d)));
-        Assert.All(Directory.EnumerateFiles(_staging.Path, "*", SearchOption.AllDirectories), f => Assert.Equal(f.EndsWith(".key", StringComparison.Ordinal) ? "600" : "644", Mode(f)));
+        Assert.All(
+            Directory.EnumerateFiles(_staging.Path, "*", SearchOption.AllDirectories),
+            f => Assert.Equal(f.EndsWith(".key", StringComparison.Ordinal) ? "600" : "644", Mode(f)));
     }
 
     [Integration]
@@ -147,7 +150,9 @@ public sealed class StagingFolderTests : IDisposable
 
         StagingRemoval removal = _staging.Remove();
 
-        Assert.Equal([_temporary["staging/infra0/pki/etcd/mine.key"], _temporary["staging/notes.txt"], _temporary["staging/other"]], removal.Remaining);
+        Assert.Equal(
+            [_temporary["staging/infra0/pki/etcd/mine.key"], _temporary["staging/notes.txt"], _temporary["staging/other"]],
+            removal.Remaining);
         Assert.Equal(foreign.Order(StringComparer.Ordinal), Files().Order(StringComparer.Ordinal));
     }
 
@@ -158,7 +163,10 @@ public sealed class StagingFolderTests : IDisposable
         await _staging.Ca.EnsureAsync(topology, Make.Now, default);
         await _staging.Certificates(topology, topology.Members[0], Make.Now).EnsureAsync(CertificateReplacement.None, default);
 
-        Assert.Equal(EtcdChange.Unchanged, (await _staging.Certificates(topology, topology.Members[0], Make.Now).EnsureAsync(CertificateReplacement.None, default)).Status);
+        Assert.Equal(
+            EtcdChange.Unchanged,
+            (await _staging.Certificates(topology, topology.Members[0], Make.Now)
+                .EnsureAsync(CertificateReplacement.None, default)).Status);
         Assert.Empty(_staging.Remove().Remaining);
         Assert.False(Directory.Exists(_staging.Path));
     }
@@ -267,7 +275,9 @@ public sealed class StagingFolderTests : IDisposable
     }
 
     private List<string> Files()
-        => [.. Directory.EnumerateFiles(_staging.Path, "*", SearchOption.AllDirectories).Select(f => Path.GetRelativePath(_staging.Path, f).Replace('\\', '/')).Order(StringComparer.Ordinal)];
+        => [.. Directory.EnumerateFiles(_staging.Path, "*", SearchOption.AllDirectories)
+            .Select(f => Path.GetRelativePath(_staging.Path, f).Replace('\\', '/'))
+            .Order(StringComparer.Ordinal)];
 
     private async Task Fill()
     {

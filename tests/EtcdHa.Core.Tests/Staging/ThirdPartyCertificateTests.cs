@@ -78,7 +78,8 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
         await OpenSsl.RunAsync(["ec", "-in", ca + ".key", "-param_enc", "explicit", "-out", ca + ".explicit"]);
         File.Move(ca + ".explicit", ca + ".key", overwrite: true);
 
-        Assert.Contains("-param_enc named_curve", Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "-param_enc named_curve", Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -105,7 +106,8 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("permitted;IP:10.0.0.0/255.255.255.0", "IP 127.0.0.1, IP ::1")]
     [InlineData("permitted;DNS:infra0,permitted;DNS:localhost", null)]
     [InlineData("excluded;DNS:corp.example", null)]
-    public async Task SANs_that_violate_the_name_constraints_of_the_CA_are_reported_before_anything_is_signed(string constraints, string? forbidden)
+    public async Task SANs_that_violate_the_name_constraints_of_the_CA_are_reported_before_anything_is_signed(
+        string constraints, string? forbidden)
     {
         Import(await CreateCaAsync("nameConstraints=critical," + constraints));
         StagedCertificates certificates = _staging.Certificates(_topology, _topology.Members[0], Now);
@@ -163,7 +165,8 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     {
         string ca = await CreateCaAsync(curve: null);
         Action import = await SignedAsync(
-            ca, KubeadmCertificates.ServerName, "-copy_extensions", "copy", "-" + hash, "-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:" + salt);
+            ca, KubeadmCertificates.ServerName, "-copy_extensions", "copy", "-" + hash, "-sigopt", "rsa_padding_mode:pss",
+            "-sigopt", "rsa_pss_saltlen:" + salt);
         if (isValid)
         {
             import();
@@ -176,7 +179,10 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [Theory]
     [InlineData(KubeadmCertificates.HealthcheckClientName, "subjectAltName=DNS:kube-etcd-healthcheck-client\nextendedKeyUsage=clientAuth")]
     [InlineData(KubeadmCertificates.ApiServerClientName, "extendedKeyUsage=serverAuth,clientAuth")]
-    [InlineData(KubeadmCertificates.ServerName, "subjectAltName=DNS:infra0,DNS:localhost,IP:10.0.0.6,IP:127.0.0.1,IP:::1,DNS:infra0.corp.example\nextendedKeyUsage=serverAuth,clientAuth")]
+    [InlineData(
+        KubeadmCertificates.ServerName,
+        "subjectAltName=DNS:infra0,DNS:localhost,IP:10.0.0.6,IP:127.0.0.1,IP:::1,DNS:infra0.corp.example\n"
+            + "extendedKeyUsage=serverAuth,clientAuth")]
     public async Task Extra_SANs_or_usages_cause_a_warning(string name, string extensions)
     {
         string ca = await CreateCaAsync();
@@ -208,7 +214,8 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     [InlineData("PKCS#7", "openssl pkcs7 -in", "crl2pkcs7", "-nocrl", "-certfile", "{0}.crt")]
     [InlineData("PKCS#7", "openssl pkcs7 -inform DER -in", "crl2pkcs7", "-nocrl", "-certfile", "{0}.crt", "-outform", "DER")]
     [InlineData("a key in DER", "openssl pkey -inform DER -in", "pkey", "-outform", "DER", "-in", "{0}.key")]
-    public async Task A_file_that_is_not_PEM_is_refused_with_its_format_and_the_command_that_converts_it(string form, string command, params string[] made)
+    public async Task A_file_that_is_not_PEM_is_refused_with_its_format_and_the_command_that_converts_it(
+        string form, string command, params string[] made)
     {
         string ca = await CreateCaAsync();
         await OpenSsl.RunAsync([.. made.Select(word => word.Replace("{0}", ca, StringComparison.Ordinal)), "-out", _temporary["binary"]]);
@@ -247,11 +254,16 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     {
         await OpenSsl.RequireAsync();
         string path = _temporary["ca"];
-        string[] key = curve is null ? ["genrsa", "-out", path + ".key", "2048"] : ["ecparam", "-name", curve, "-genkey", "-noout", "-out", path + ".key"];
+        string[] key = curve is null
+            ? ["genrsa", "-out", path + ".key", "2048"]
+            : ["ecparam", "-name", curve, "-genkey", "-noout", "-out", path + ".key"];
         await OpenSsl.RunAsync(key);
         string[] more = extension is null ? [] : ["-addext", extension];
         string? output = await OpenSsl.RunAsync(
-            ["req", "-x509", "-new", "-key", path + ".key", "-subj", "/CN=ca", "-days", "3650", "-addext", CaKeyUsage, .. more, "-out", path + ".crt"]);
+            [
+                "req", "-x509", "-new", "-key", path + ".key", "-subj", "/CN=ca", "-days", "3650",
+                "-addext", CaKeyUsage, .. more, "-out", path + ".crt",
+            ]);
         Assert.True(File.Exists(path + ".crt"), output);
         return path;
     }
@@ -267,7 +279,10 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
         string request = requests.Single(r => r.Name == name).Path;
         string signed = _temporary["signed.crt"];
         string? output = await OpenSsl.RunAsync(
-            ["x509", "-req", "-in", request, "-CA", ca + ".crt", "-CAkey", ca + ".key", "-set_serial", "1001", "-days", "365", .. options, "-out", signed]);
+            [
+                "x509", "-req", "-in", request, "-CA", ca + ".crt", "-CAkey", ca + ".key", "-set_serial", "1001",
+                "-days", "365", .. options, "-out", signed,
+            ]);
         Assert.True(File.Exists(signed), output);
         return () =>
         {

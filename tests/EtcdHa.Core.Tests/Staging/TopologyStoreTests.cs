@@ -67,7 +67,8 @@ public sealed class TopologyStoreTests : IDisposable
     {
         File.WriteAllText(File1, "mine");
 
-        EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false));
+        EtcdStagingException error =
+            Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false));
 
         Assert.Equal("FileAlreadyExists", error.ErrorId);
         Assert.Equal("mine", File.ReadAllText(File1));
@@ -109,10 +110,12 @@ public sealed class TopologyStoreTests : IDisposable
         Directory.CreateDirectory(File1);
 
         EtcdTopologyException read = Assert.Throws<EtcdTopologyException>(() => TopologyStore.Load(File1));
-        EtcdStagingException write = Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true));
+        EtcdStagingException write =
+            Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true));
         EtcdTopologyException missing = Assert.Throws<EtcdTopologyException>(() => TopologyStore.Load(_folder["missing.yaml"]));
 
-        Assert.Equal(("TopologyFileUnreadable", "TopologyFileUnwritable", "TopologyFileUnreadable"), (read.ErrorId, write.ErrorId, missing.ErrorId));
+        Assert.Equal(
+            ("TopologyFileUnreadable", "TopologyFileUnwritable", "TopologyFileUnreadable"), (read.ErrorId, write.ErrorId, missing.ErrorId));
         Assert.All((Exception[])[read, write], e => Assert.Contains(File1, e.Message, StringComparison.Ordinal));
         Assert.Equal(["cluster.yaml"], Entries());
     }
@@ -121,7 +124,8 @@ public sealed class TopologyStoreTests : IDisposable
     public void A_version_change_is_written_to_the_file_and_relative_paths_stay_relative()
     {
         EtcdTopology guide = Samples.Guide() with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" };
-        TopologyStore.Export(guide with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
+        TopologyStore.Export(
+            guide with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
         EtcdTopology desired = TopologyStore.Load(File1) with { ImageTag = "3.5.30-0", ExtraArgs = [new("snapshot-count", "9")] };
 
         TopologyStore.Edit(File1, file => file.WithVersionOf(desired));
@@ -140,7 +144,12 @@ public sealed class TopologyStoreTests : IDisposable
     {
         EtcdTopology topology = Samples.Guide() with
         {
-            Ssh = new EtcdSshSettings { IdentityFile = ["keys/id", "~/.ssh/id", "/abs/id"], IdentityAgent = "$AGENT", JumpHost = [new("a") { IdentityAgent = "agent" }] },
+            Ssh = new EtcdSshSettings
+            {
+                IdentityFile = ["keys/id", "~/.ssh/id", "/abs/id"],
+                IdentityAgent = "$AGENT",
+                JumpHost = [new("a") { IdentityAgent = "agent" }],
+            },
         };
         TopologyStore.Export(topology, File1, withSchema: false, replace: false);
 
@@ -161,5 +170,6 @@ public sealed class TopologyStoreTests : IDisposable
         Assert.Equal(isPath ? _folder[text] : text, TopologyStore.Load(File1).Members[0].SshTarget!.ConfigFile);
     }
 
-    private string[] Entries() => [.. Directory.GetFileSystemEntries(_folder.Path).Select(e => Path.GetFileName(e)).Order(StringComparer.Ordinal)];
+    private string[] Entries()
+        => [.. Directory.GetFileSystemEntries(_folder.Path).Select(e => Path.GetFileName(e)).Order(StringComparer.Ordinal)];
 }

@@ -53,7 +53,10 @@ public sealed class TopologyUpdateTests : IDisposable
         t => t with { Members = [.. t.Members.Where(m => m.Name != "b")] },
         t => t with { Members = [.. t.Members.Where(m => m.Name != "c")] },
         t => t with { Members = [.. t.Members.Select(m => m with { SshTarget = null })] },
-        t => t with { Members = [.. t.Members.Select(m => m with { Name = m.Name == "a" ? "a" : m.Name + "2", PeerCertSans = ["x", "::2"] })] },
+        t => t with
+        {
+            Members = [.. t.Members.Select(m => m with { Name = m.Name == "a" ? "a" : m.Name + "2", PeerCertSans = ["x", "::2"] })],
+        },
         t => t with { Members = [.. t.Members.Select(m => m.Name == "a" ? m with { Address = m.Address + "0" } : m)] },
         t => t with { KubernetesVersion = "v1.33.13", KubeadmApiVersion = "v1beta4", ImageTag = "3.5.30-0" },
         t => t with { ExtraArgs = [new("a", "1,2"), .. t.ExtraArgs.Skip(1), new("z", "true")] },
@@ -82,7 +85,8 @@ public sealed class TopologyUpdateTests : IDisposable
     [InlineData(Flow, "\r\n")]
     public void Any_two_changes_together_keep_comments_defaults_relative_paths_and_line_endings(string text, string newline)
     {
-        IEnumerable<Func<EtcdTopology, EtcdTopology>> pairs = Changes.SelectMany(_ => Changes, (a, b) => (Func<EtcdTopology, EtcdTopology>)(t => b(a(t))));
+        IEnumerable<Func<EtcdTopology, EtcdTopology>> pairs =
+            Changes.SelectMany(_ => Changes, (a, b) => (Func<EtcdTopology, EtcdTopology>)(t => b(a(t))));
         foreach (Func<EtcdTopology, EtcdTopology> change in Tier.Sample(pairs, 11))
         {
             File.WriteAllText(Path, text.ReplaceLineEndings(newline));

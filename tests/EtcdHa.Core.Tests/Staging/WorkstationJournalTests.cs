@@ -28,7 +28,10 @@ public sealed class WorkstationJournalTests
     public void An_unwritable_staging_path_is_an_access_error_and_not_a_lock_conflict()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs /proc, which even root cannot write to.");
-        Assert.StartsWith("StagingAccess", Assert.Throws<EtcdStagingException>(() => StagingLock.TryTake("/proc/etcdha-staging")).ErrorId, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "StagingAccess",
+            Assert.Throws<EtcdStagingException>(() => StagingLock.TryTake("/proc/etcdha-staging")).ErrorId,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -55,7 +58,8 @@ public sealed class WorkstationJournalTests
         string staging = folder["staging"];
         using WorkstationJournal journal = WorkstationJournal.Open(staging);
         journal.Add(Line("run", "one"));
-        using FileStream reader = new(Path.Combine(staging, WorkstationJournal.FileName), FileMode.Open, FileAccess.Read, StagingFiles.Shared);
+        using FileStream reader =
+            new(Path.Combine(staging, WorkstationJournal.FileName), FileMode.Open, FileAccess.Read, StagingFiles.Shared);
         using WorkstationJournal second = WorkstationJournal.Open(staging);
         second.Add(Line("noted", "one"));
 
@@ -70,7 +74,8 @@ public sealed class WorkstationJournalTests
         string staging = folder["staging"];
         using (WorkstationJournal journal = WorkstationJournal.Open(staging))
         {
-            journal.Add(Line("run", "one") with { Owner = "ada@ws1", ProcessId = 4711, Command = "Install-EtcdCluster", Cluster = "infra0" });
+            journal.Add(
+                Line("run", "one") with { Owner = "ada@ws1", ProcessId = 4711, Command = "Install-EtcdCluster", Cluster = "infra0" });
             journal.Add(Line("step", "one") with { Number = 1, Action = "Write the topology: t" });
             journal.Add(Line("done", "one") with { Number = 1, Outcome = nameof(EtcdPhaseOutcome.Completed) });
             journal.Add(Line("step", "one") with { Number = 2, Host = "ubuntu@10.0.0.6", Action = "Place file: /etc/a" });
@@ -91,7 +96,8 @@ public sealed class WorkstationJournalTests
         Assert.Equal("Place file: /etc/a on ubuntu@10.0.0.6", runs[1].StepInFlight!.ToString());
         if (!OperatingSystem.IsWindows())
         {
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(staging, WorkstationJournal.FileName)));
+            Assert.Equal(
+                UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(staging, WorkstationJournal.FileName)));
         }
     }
 
@@ -106,7 +112,8 @@ public sealed class WorkstationJournalTests
         EtcdRunJournal written = Assert.Single(WorkstationJournal.Read(cluster.StagingPath));
         Assert.Equal((EtcdRunState.Completed, 6), (written.State, written.Steps.Count));
         Assert.All(written.Steps, s => Assert.True(s.Succeeded, s.ToString()));
-        string text = await File.ReadAllTextAsync(Path.Combine(cluster.StagingPath, WorkstationJournal.FileName), TestContext.Current.CancellationToken);
+        string text = await File.ReadAllTextAsync(
+            Path.Combine(cluster.StagingPath, WorkstationJournal.FileName), TestContext.Current.CancellationToken);
         Assert.DoesNotContain("PRIVATE KEY", text, StringComparison.Ordinal);
         Assert.False(File.Exists(cluster.Host["/run/etcdha/lock"]));
 
@@ -114,7 +121,10 @@ public sealed class WorkstationJournalTests
         Assert.True(none.IsEmpty, none.Summary);
         await cluster.RunAsync(none);
 
-        Assert.Equal(text, await File.ReadAllTextAsync(Path.Combine(cluster.StagingPath, WorkstationJournal.FileName), TestContext.Current.CancellationToken));
+        Assert.Equal(
+            text,
+            await File.ReadAllTextAsync(
+                Path.Combine(cluster.StagingPath, WorkstationJournal.FileName), TestContext.Current.CancellationToken));
     }
 
     [Integration]

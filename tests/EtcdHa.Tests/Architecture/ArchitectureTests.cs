@@ -27,7 +27,9 @@ public partial class ArchitectureTests
     public void The_cmdlets_reach_the_dependencies_through_the_core_only()
     {
         string[] allowed = ["System.Management.Automation", "EtcdHa.Model", Core, "netstandard", "mscorlib"];
-        Assert.All(References("EtcdHa.dll"), name => Assert.True(name.StartsWith("System.", StringComparison.Ordinal) || allowed.Contains(name), name));
+        Assert.All(
+            References("EtcdHa.dll"),
+            name => Assert.True(name.StartsWith("System.", StringComparison.Ordinal) || allowed.Contains(name), name));
     }
 
     [Fact]
@@ -40,7 +42,8 @@ public partial class ArchitectureTests
     [Fact]
     public void No_public_type_derives_from_implements_or_holds_a_value_of_a_core_type()
     {
-        const BindingFlags all = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+        const BindingFlags all =
+            BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
         Assert.All(PublicTypes, type =>
         {
             Assert.NotEqual(Core, type.BaseType?.Assembly.GetName().Name);
@@ -53,7 +56,8 @@ public partial class ArchitectureTests
     public void No_core_type_is_on_the_public_surface() => Assert.All(PublicTypes, type =>
     {
         Assert.DoesNotContain(type.GetProperties(), p => Mentions(p.PropertyType));
-        Assert.DoesNotContain(type.GetMethods().SelectMany(m => m.GetParameters().Append(m.ReturnParameter)), p => Mentions(p.ParameterType));
+        Assert.DoesNotContain(
+            type.GetMethods().SelectMany(m => m.GetParameters().Append(m.ReturnParameter)), p => Mentions(p.ParameterType));
         Assert.DoesNotContain(type.GetConstructors().SelectMany(c => c.GetParameters()), p => Mentions(p.ParameterType));
     });
 
@@ -73,7 +77,8 @@ public partial class ArchitectureTests
         string[] approved =
         [
             .. typeof(VerbsCommon).Assembly.GetTypes().Where(t => t.IsPublic && t.Name.StartsWith("Verbs", StringComparison.Ordinal))
-                .SelectMany(t => t.GetFields(BindingFlags.Public | BindingFlags.Static)).Where(f => f.IsLiteral).Select(f => (string)f.GetRawConstantValue()!),
+                .SelectMany(t => t.GetFields(BindingFlags.Public | BindingFlags.Static)).Where(f => f.IsLiteral)
+                .Select(f => (string)f.GetRawConstantValue()!),
         ];
         Assert.All(Cmdlets(), cmdlet => Assert.Contains(cmdlet.GetCustomAttribute<CmdletAttribute>()!.VerbName, approved));
     }
@@ -84,7 +89,9 @@ public partial class ArchitectureTests
         // Words that end in s in the singular.
         string[] singular = ["Status", "Health"];
         Assert.All(
-            Cmdlets().Select(c => c.GetCustomAttribute<CmdletAttribute>()!.NounName).Where(noun => noun is not ("EtcdMemberFiles" or "EtcdClientFiles")),
+            Cmdlets()
+                .Select(c => c.GetCustomAttribute<CmdletAttribute>()!.NounName)
+                .Where(noun => noun is not ("EtcdMemberFiles" or "EtcdClientFiles")),
             noun => Assert.True(!noun.EndsWith('s') || singular.Any(noun.EndsWith), noun));
     }
 
@@ -101,7 +108,9 @@ public partial class ArchitectureTests
     public void No_parameter_set_takes_the_pipeline_by_value_twice() => Assert.All(Cmdlets(), cmdlet =>
     {
         var taking = cmdlet.GetProperties()
-            .SelectMany(p => p.GetCustomAttributes<ParameterAttribute>(inherit: false).Where(a => a.ValueFromPipeline).Select(a => (a.ParameterSetName, p.Name)));
+            .SelectMany(p => p.GetCustomAttributes<ParameterAttribute>(inherit: false)
+                .Where(a => a.ValueFromPipeline)
+                .Select(a => (a.ParameterSetName, p.Name)));
         Assert.All(taking.GroupBy(t => t.ParameterSetName), set => Assert.Single(set));
     });
 

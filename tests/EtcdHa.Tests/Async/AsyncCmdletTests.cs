@@ -57,17 +57,21 @@ public sealed class AsyncCmdletTests : IDisposable
     {
         object[] commands =
         [
-            ScriptBlock.Create("\"got $($args[0])\"; $global:got = $args[0]"), "Join-Path", ScriptBlock.Create("sh -c 'exit 3'; sh -c 'exit 0'"), "false",
+            ScriptBlock.Create("\"got $($args[0])\"; $global:got = $args[0]"),
+            "Join-Path",
+            ScriptBlock.Create("sh -c 'exit 3'; sh -c 'exit 0'"),
+            "false",
             ScriptBlock.Create("throw 'no room'"), ScriptBlock.Create("Write-Error 'no way'; 'went on'"), "no-such-program",
         ];
         var problems = new List<string?>();
-        ScriptResult result = Run("function Join-Path { \"$args\" }; $null = sh -c 'exit 9'; Invoke-Pump $probe -Verbose; $got", async (pipeline, _) =>
-        {
-            foreach (object command in commands)
+        ScriptResult result = Run(
+            "function Join-Path { \"$args\" }; $null = sh -c 'exit 9'; Invoke-Pump $probe -Verbose; $got", async (pipeline, _) =>
             {
-                problems.Add(await pipeline.CallAsync(command, "/a b"));
-            }
-        });
+                foreach (object command in commands)
+                {
+                    problems.Add(await pipeline.CallAsync(command, "/a b"));
+                }
+            });
         Assert.Equal([null, null], problems[..2]);
         Assert.Contains("exit code: 3", problems[2], StringComparison.Ordinal);
         Assert.Contains("exit code: 1", problems[3], StringComparison.Ordinal);
@@ -204,9 +208,11 @@ public sealed class AsyncCmdletTests : IDisposable
     public void ShouldProcess_returns_false_only_with_WhatIf()
     {
         bool? answer = null;
-        Run("Invoke-Pump $probe -WhatIf", async (pipeline, _) => answer = await pipeline.ShouldProcessAsync("infra0", "Place file")).RequireNoErrors();
+        Run("Invoke-Pump $probe -WhatIf", async (pipeline, _) => answer = await pipeline.ShouldProcessAsync("infra0", "Place file"))
+            .RequireNoErrors();
         Assert.False(answer);
-        Run("Invoke-Pump $probe", async (pipeline, _) => answer = await pipeline.ShouldProcessAsync("infra0", "Place file")).RequireNoErrors();
+        Run("Invoke-Pump $probe", async (pipeline, _) => answer = await pipeline.ShouldProcessAsync("infra0", "Place file"))
+            .RequireNoErrors();
         Assert.True(answer);
     }
 
@@ -291,7 +297,8 @@ public sealed class AsyncCmdletTests : IDisposable
     {
         ScriptResult result = Run("try { Invoke-Pump $probe } catch { $_ }", (pipeline, _) =>
         {
-            pipeline.ThrowTerminatingError(new ErrorRecord(new InvalidOperationException("no"), "Chosen", ErrorCategory.ResourceBusy, "it"));
+            pipeline.ThrowTerminatingError(
+                new ErrorRecord(new InvalidOperationException("no"), "Chosen", ErrorCategory.ResourceBusy, "it"));
             return Task.CompletedTask;
         });
         var error = (ErrorRecord)result.Output.Single().BaseObject;

@@ -90,7 +90,8 @@ public sealed class HostFanOutTests : IDisposable
 
     [Fact]
     public void An_unrequested_cancellation_is_a_timeout_error_for_its_host() =>
-        Assert.IsType<TimeoutException>(Assert.Single(Run(["a"], 1, (_, _, _, _) => throw new TaskCanceledException("inner")).Errors).Exception);
+        Assert.IsType<TimeoutException>(
+            Assert.Single(Run(["a"], 1, (_, _, _, _) => throw new TaskCanceledException("inner")).Errors).Exception);
 
     [Fact]
     public void Stopping_the_pipeline_early_cancels_the_running_hosts()
@@ -136,7 +137,8 @@ public sealed class HostFanOutTests : IDisposable
         });
         int parent = result.Progress.First(p => p.Activity == "Test").ActivityId;
         Assert.Equal(["a", "b"], result.Progress.Where(p => p.ParentActivityId == parent).Select(p => p.Activity).Distinct().Order());
-        Assert.All(result.Progress.GroupBy(p => p.ActivityId), activity => Assert.Equal(ProgressRecordType.Completed, activity.Last().RecordType));
+        Assert.All(
+            result.Progress.GroupBy(p => p.ActivityId), activity => Assert.Equal(ProgressRecordType.Completed, activity.Last().RecordType));
     }
 
     [Fact]

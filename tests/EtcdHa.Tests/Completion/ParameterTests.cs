@@ -57,7 +57,8 @@ public sealed class ParameterTests : IDisposable
         Assert.All(
             new[] { text, $"'{text}'", $"([TimeSpan] '{expected}')" },
             argument => Assert.Equal(
-                TimeSpan.Parse(expected, null), _session.Invoke($"Test-Parameter -Duration {argument}").RequireNoErrors().Output[1].BaseObject));
+                TimeSpan.Parse(expected, null),
+                _session.Invoke($"Test-Parameter -Duration {argument}").RequireNoErrors().Output[1].BaseObject));
 
     [Theory]
     [InlineData("30")]

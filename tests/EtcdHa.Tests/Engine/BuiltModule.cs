@@ -4,7 +4,9 @@ using System.Runtime.Loader;
 
 namespace EtcdHa.Tests.Engine;
 
-/// <summary>Where the built module is. The tests are compiled against its assemblies and load them from there, as PowerShell does.</summary>
+/// <summary>
+/// Where the built module is. The tests are compiled against its assemblies and load them from there, as PowerShell does.
+/// </summary>
 internal static class BuiltModule
 {
     public static string Root { get; } = Path.GetFullPath(typeof(BuiltModule).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()

@@ -13,7 +13,9 @@ internal sealed class TemporaryFolder : IDisposable
     public IReadOnlyList<string> Tree() =>
     [
         .. Directory.EnumerateFileSystemEntries(Path, "*", SearchOption.AllDirectories)
-            .Select(entry => System.IO.Path.GetRelativePath(Path, entry) + (Directory.Exists(entry) ? "/" : " " + Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(entry)))))
+            .Select(
+                entry => System.IO.Path.GetRelativePath(Path, entry)
+                    + (Directory.Exists(entry) ? "/" : " " + Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(entry)))))
             .Order(StringComparer.Ordinal),
     ];
 

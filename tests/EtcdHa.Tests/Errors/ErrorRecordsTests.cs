@@ -33,7 +33,8 @@ public class ErrorRecordsTests
     [Fact]
     public void Every_exception_of_the_model_has_a_category()
     {
-        IEnumerable<Type> types = typeof(EtcdHaException).Assembly.GetExportedTypes().Where(t => t.IsSubclassOf(typeof(EtcdHaException)) && !t.IsAbstract);
+        IEnumerable<Type> types =
+            typeof(EtcdHaException).Assembly.GetExportedTypes().Where(t => t.IsSubclassOf(typeof(EtcdHaException)) && !t.IsAbstract);
         Assert.Equal(
             types.Select(t => t.Name).Order(StringComparer.Ordinal),
             Categories.Select(row => row.Data.Item1.GetType().Name).Distinct().Order(StringComparer.Ordinal));
@@ -45,7 +46,8 @@ public class ErrorRecordsTests
         ErrorRecord record = ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a"), "other");
         Assert.Equal("PathNotFound", record.FullyQualifiedErrorId);
         Assert.Equal("/a", record.TargetObject);
-        Assert.Equal("/b", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a") { Subject = "/b" }, "other").TargetObject);
+        Assert.Equal(
+            "/b", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a") { Subject = "/b" }, "other").TargetObject);
         Wording.Approve(record.ErrorDetails.Message);
         Wording.Approve(record.ErrorDetails.RecommendedAction);
     }

@@ -5,7 +5,9 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Examples;
 
-/// <summary>examples/Invoke-EtcdDemo.ps1 with a real etcd. Where the lab cannot start, <c>-Task Test</c> runs these tests instead.</summary>
+/// <summary>
+/// examples/Invoke-EtcdDemo.ps1 with a real etcd. Where the lab cannot start, <c>-Task Test</c> runs these tests instead.
+/// </summary>
 [Integration]
 public sealed partial class DemoTests : IDisposable
 {
@@ -69,7 +71,8 @@ public sealed partial class DemoTests : IDisposable
             return;
         }
 
-        string[] programs = ["not a program", "#!/bin/sh\necho 'etcd Version: 3.3.25'", "#!/bin/sh\necho 'etcd Version: 3.5.9'; echo 'bad flag' >&2"];
+        string[] programs =
+            ["not a program", "#!/bin/sh\necho 'etcd Version: 3.3.25'", "#!/bin/sh\necho 'etcd Version: 3.5.9'; echo 'bad flag' >&2"];
         foreach ((int index, string program) in programs.Index())
         {
             File.SetUnixFileMode(_folder.Write($"{index}/etcd", program), UnixFileMode.UserRead | UnixFileMode.UserExecute);
@@ -86,7 +89,8 @@ public sealed partial class DemoTests : IDisposable
 
     // CI must not pass without the demonstration.
     private static void SkipWithoutEtcd(PwshResult result) => Assert.SkipWhen(
-        result.Errors.StartsWith(EtcdNotFound, StringComparison.Ordinal) && Environment.GetEnvironmentVariable("CI") != "true", result.Errors);
+        result.Errors.StartsWith(EtcdNotFound, StringComparison.Ordinal) && Environment.GetEnvironmentVariable("CI") != "true",
+        result.Errors);
 
     [GeneratedRegex(@"https://127\.0\.0\.1:\d+ .*?\b(?<healthy>True|False)\b")]
     private static partial Regex HealthRow();

@@ -16,7 +16,9 @@ public sealed class ExampleTests : CommandTest
     [InlineData("Test-EtcdCluster.ps1")]
     public void An_error_gives_exit_code_1_and_says_what_to_do(string script)
     {
-        string topology = Folder.Write("etcd.yaml", "kind: EtcdTopology\napiVersion: etcdha/v1\nkubernetesVersion: v1.36.3\nmembers:\n- name: infra0\n  adress: 10.0.0.6\n");
+        string topology = Folder.Write(
+            "etcd.yaml",
+            "kind: EtcdTopology\napiVersion: etcdha/v1\nkubernetesVersion: v1.36.3\nmembers:\n- name: infra0\n  adress: 10.0.0.6\n");
         PwshResult result = Pwsh.Run(Command(script, topology));
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("adress", result.Errors, StringComparison.Ordinal);
@@ -27,8 +29,12 @@ public sealed class ExampleTests : CommandTest
     public void The_check_script_exits_with_1_for_an_unhealthy_cluster()
     {
         Folder.WriteIdentity("id_rsa");
-        Run("$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256 -IdentityFile ./id_rsa");
-        Run("$topology | Export-EtcdTopology ./etcd.yaml; $topology | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet");
+        Run(
+            "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" "
+            + "-SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256 -IdentityFile ./id_rsa");
+        Run(
+            "$topology | Export-EtcdTopology ./etcd.yaml; $topology | New-EtcdKubeadmConfig "
+            + "| New-EtcdCertificateAuthority | New-EtcdCertificateSet");
         PwshResult result = Pwsh.Run(Command("Test-EtcdCluster.ps1", Folder["etcd.yaml"]));
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("https://10.0.0.6:2379 infra0 False", result.Output, StringComparison.Ordinal);
@@ -41,7 +47,9 @@ public sealed class ExampleTests : CommandTest
         using var host = new TcpListener(IPAddress.Loopback, 0);
         host.Start();
         Folder.WriteIdentity("id_rsa");
-        string target = $"New-EtcdSshTarget 127.0.0.1 -Port {((IPEndPoint)host.LocalEndpoint).Port} -UserName ubuntu -IdentityFile ./id_rsa -ConnectTimeout 10m";
+        string target =
+            $"New-EtcdSshTarget 127.0.0.1 -Port {((IPEndPoint)host.LocalEndpoint).Port} -UserName ubuntu "
+            + $"-IdentityFile ./id_rsa -ConnectTimeout 10m";
         Run($"New-EtcdMember infra0 10.0.0.6 -SshTarget ({target}) | New-EtcdTopology | Export-EtcdTopology ./etcd.yaml");
         using Process process = Pwsh.Start(Command("Build-EtcdCluster.ps1", Folder["etcd.yaml"]));
         Task<TcpClient> connection = host.AcceptTcpClientAsync(TestContext.Current.CancellationToken).AsTask();
@@ -58,6 +66,11 @@ public sealed class ExampleTests : CommandTest
     private string[] Command(string script, string topology)
     {
         string path = Path.Combine(BuiltModule.Root, "examples", script);
-        return ["-Command", $"Import-Module '{BuiltModule.Manifest}'; & '{path}' -TopologyPath '{topology}' -StagingPath '{Folder["etcd-staging"]}'; exit $LASTEXITCODE"];
+        return
+        [
+            "-Command",
+            $"Import-Module '{BuiltModule.Manifest}'; & '{path}' -TopologyPath '{topology}' -StagingPath '{Folder["etcd-staging"]}'; "
+                + $"exit $LASTEXITCODE",
+        ];
     }
 }

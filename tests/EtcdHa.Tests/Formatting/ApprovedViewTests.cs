@@ -25,9 +25,41 @@ public sealed class ApprovedViewTests
 
     private static readonly EtcdEndpointHealth[] Health =
     [
-        new() { Endpoint = "https://10.0.0.6:2379", Member = Members[0], Healthy = true, Took = TimeSpan.FromMilliseconds(18.3), Version = "3.6.8", IsLeader = true, MemberId = "b8e0209f10499c4e", DbSize = 20480, RaftTerm = 2, RaftIndex = 10 },
-        new() { Endpoint = "https://10.0.0.7:2379", Member = Members[1], Healthy = true, Took = TimeSpan.FromMilliseconds(12.6), Version = "3.6.8", IsLeader = false, MemberId = "b820765565247b8f", DbSize = 20480, RaftTerm = 2, RaftIndex = 10, Alarms = ["NOSPACE"] },
-        new() { Endpoint = "https://10.0.0.8:2379", Member = Members[2], Healthy = false, Took = TimeSpan.FromSeconds(5.0066), Error = "context deadline exceeded (connecting to 10.0.0.8:2379)" },
+        new()
+        {
+            Endpoint = "https://10.0.0.6:2379",
+            Member = Members[0],
+            Healthy = true,
+            Took = TimeSpan.FromMilliseconds(18.3),
+            Version = "3.6.8",
+            IsLeader = true,
+            MemberId = "b8e0209f10499c4e",
+            DbSize = 20480,
+            RaftTerm = 2,
+            RaftIndex = 10,
+        },
+        new()
+        {
+            Endpoint = "https://10.0.0.7:2379",
+            Member = Members[1],
+            Healthy = true,
+            Took = TimeSpan.FromMilliseconds(12.6),
+            Version = "3.6.8",
+            IsLeader = false,
+            MemberId = "b820765565247b8f",
+            DbSize = 20480,
+            RaftTerm = 2,
+            RaftIndex = 10,
+            Alarms = ["NOSPACE"],
+        },
+        new()
+        {
+            Endpoint = "https://10.0.0.8:2379",
+            Member = Members[2],
+            Healthy = false,
+            Took = TimeSpan.FromSeconds(5.0066),
+            Error = "context deadline exceeded (connecting to 10.0.0.8:2379)",
+        },
     ];
 
     private static readonly EtcdPlanStep Manifest = new()
@@ -68,9 +100,17 @@ public sealed class ApprovedViewTests
         NextSteps =
         [
             new() { Description = "Start the host of infra2, or fix the network or the SSH login." },
-            new() { Description = "If the host of infra2 is gone permanently, replace infra2 with a new host.", Command = "$topology | Repair-EtcdMember -Member infra2 -Address <new host>" },
+            new()
+            {
+                Description = "If the host of infra2 is gone permanently, replace infra2 with a new host.",
+                Command = "$topology | Repair-EtcdMember -Member infra2 -Address <new host>",
+            },
         ],
-        Advisories = ["etcd 3.6.8 can be overloaded with TLS handshakes that never finish by anyone who can reach its ports: use 3.6.14 or newer (GHSA-6vch-q96h-7gc3)."],
+        Advisories =
+        [
+            "etcd 3.6.8 can be overloaded with TLS handshakes that never finish by anyone who can reach its ports: "
+                + "use 3.6.14 or newer (GHSA-6vch-q96h-7gc3).",
+        ],
     };
 
     private static readonly EtcdClusterStatus NoQuorum = Status(EtcdClusterState.NoQuorum, healthy: 0) with
@@ -78,7 +118,12 @@ public sealed class ApprovedViewTests
         Problems = ["quorum is lost"],
         NextSteps =
         [
-            new() { Description = "Restore the cluster from the data of infra0.", DataLoss = "writes that had not reached this member", Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod" },
+            new()
+            {
+                Description = "Restore the cluster from the data of infra0.",
+                DataLoss = "writes that had not reached this member",
+                Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod",
+            },
         ],
     };
 
@@ -92,7 +137,18 @@ public sealed class ApprovedViewTests
         Phases = [],
         Details =
         [
-            .. Members.Select(m => new EtcdCertificateRenewal { Topology = Topology, Member = m, HostName = $"ubuntu@{m.Address}", Name = "etcd/server", Path = "", SerialNumber = "2", OldSerialNumber = "1", OldNotAfter = Now.AddDays(12), NotAfter = Now.AddYears(1) }),
+            .. Members.Select(m => new EtcdCertificateRenewal
+            {
+                Topology = Topology,
+                Member = m,
+                HostName = $"ubuntu@{m.Address}",
+                Name = "etcd/server",
+                Path = "",
+                SerialNumber = "2",
+                OldSerialNumber = "1",
+                OldNotAfter = Now.AddDays(12),
+                NotAfter = Now.AddYears(1),
+            }),
         ],
         Errors = [],
         Quorum = Healthy.Quorum,
@@ -113,7 +169,13 @@ public sealed class ApprovedViewTests
             {
                 Outcome = EtcdRunOutcome.Partial,
                 Details = [.. Operation.Details.Take(2)],
-                Errors = [new("QuorumAtRisk", "infra2 did not become healthy within 120 s after its restart.", "Run Get-EtcdMember to find the cause, and then run the command again.")],
+                Errors =
+                [
+                    new(
+                        "QuorumAtRisk",
+                        "infra2 did not become healthy within 120 s after its restart.",
+                        "Run Get-EtcdMember to find the cause, and then run the command again."),
+                ],
                 Quorum = AtRisk.Quorum,
             },
         ],
@@ -122,21 +184,81 @@ public sealed class ApprovedViewTests
             Operation with
             {
                 Command = "Restore-EtcdCluster",
-                Details = [new EtcdClusterRestore { Topology = Topology, StagingPath = "", Source = Snapshot, ClusterId = "cdf818194e3a8c32", RestoredRevision = 48100, NewestKnownRevision = 48213, Revision = 1000048213, Voters = 3, Serving = 3, Duration = TimeSpan.FromSeconds(41) }],
+                Details =
+                [
+                    new EtcdClusterRestore
+                    {
+                        Topology = Topology,
+                        StagingPath = "",
+                        Source = Snapshot,
+                        ClusterId = "cdf818194e3a8c32",
+                        RestoredRevision = 48100,
+                        NewestKnownRevision = 48213,
+                        Revision = 1000048213,
+                        Voters = 3,
+                        Serving = 3,
+                        Duration = TimeSpan.FromSeconds(41),
+                    },
+                ],
             },
         ],
         ["recovery-options.broken"] =
         [
-            new EtcdRecoveryOption { Number = 1, Topology = Topology, Method = EtcdRecoveryMethod.Start, Description = "Start the host of infra1, or fix the network.", Source = "infra1, infra0", AvailableData = "infra1: the host does not answer (context deadline exceeded (connecting to 10.0.0.7:2379)); infra0: the data of this member" },
-            new EtcdRecoveryOption { Number = 2, Topology = Topology, Method = EtcdRecoveryMethod.RestoreFromMember, Description = "Restore the cluster from the data of infra0.", Source = "infra0", AvailableData = "the data of this member", Revision = 48213, WrittenAt = Now, DataLoss = "writes that had not reached this member (after revision 48213)", Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName 'production'" },
-            new EtcdRecoveryOption { Number = 3, Topology = Topology, Method = EtcdRecoveryMethod.RestoreFromSnapshot, Description = "Restore the cluster from the snapshot production-20261218T120000Z.db.", Source = Snapshot, AvailableData = "Verified, keys: 1520", Revision = 48100, WrittenAt = Now.AddHours(-5), DataLoss = "writes made since the snapshot (after revision 48100, up to at least 48213)", Command = $"$topology | Restore-EtcdCluster -SnapshotPath '{Snapshot}' -ClusterName 'production'" },
+            new EtcdRecoveryOption
+            {
+                Number = 1,
+                Topology = Topology,
+                Method = EtcdRecoveryMethod.Start,
+                Description = "Start the host of infra1, or fix the network.",
+                Source = "infra1, infra0",
+                AvailableData =
+                    "infra1: the host does not answer (context deadline exceeded (connecting to 10.0.0.7:2379)); "
+                    + "infra0: the data of this member",
+            },
+            new EtcdRecoveryOption
+            {
+                Number = 2,
+                Topology = Topology,
+                Method = EtcdRecoveryMethod.RestoreFromMember,
+                Description = "Restore the cluster from the data of infra0.",
+                Source = "infra0",
+                AvailableData = "the data of this member",
+                Revision = 48213,
+                WrittenAt = Now,
+                DataLoss = "writes that had not reached this member (after revision 48213)",
+                Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName 'production'",
+            },
+            new EtcdRecoveryOption
+            {
+                Number = 3,
+                Topology = Topology,
+                Method = EtcdRecoveryMethod.RestoreFromSnapshot,
+                Description = "Restore the cluster from the snapshot production-20261218T120000Z.db.",
+                Source = Snapshot,
+                AvailableData = "Verified, keys: 1520",
+                Revision = 48100,
+                WrittenAt = Now.AddHours(-5),
+                DataLoss = "writes made since the snapshot (after revision 48100, up to at least 48213)",
+                Command = $"$topology | Restore-EtcdCluster -SnapshotPath '{Snapshot}' -ClusterName 'production'",
+            },
             new EtcdRecoveryOption { Topology = Topology, Method = EtcdRecoveryMethod.None, Source = "infra2", AvailableData = "no data" },
         ],
-        ["host-checks.healthy"] = [.. Members.Select(m => Check(m, EtcdHostCheckKind.Summary, EtcdCheckSeverity.Passed, "37 checks passed", ""))],
+        ["host-checks.healthy"] =
+            [.. Members.Select(m => Check(m, EtcdHostCheckKind.Summary, EtcdCheckSeverity.Passed, "37 checks passed", ""))],
         ["host-checks.broken"] =
         [
-            Check(Members[0], EtcdHostCheckKind.Port, EtcdCheckSeverity.Error, "the client port 2379 is in use by nc (process 4711)", "Stop that process, or give the member another clientPort."),
-            Check(Members[1], EtcdHostCheckKind.DiskLatency, EtcdCheckSeverity.Warning, "99% of 100 small writes reached the disk within 23.4 ms, 90% within 11.2 ms", "Put the data directory on a dedicated SSD."),
+            Check(
+                Members[0],
+                EtcdHostCheckKind.Port,
+                EtcdCheckSeverity.Error,
+                "the client port 2379 is in use by nc (process 4711)",
+                "Stop that process, or give the member another clientPort."),
+            Check(
+                Members[1],
+                EtcdHostCheckKind.DiskLatency,
+                EtcdCheckSeverity.Warning,
+                "99% of 100 small writes reached the disk within 23.4 ms, 90% within 11.2 ms",
+                "Put the data directory on a dedicated SSD."),
             .. Members.Select(m => Check(m, EtcdHostCheckKind.Summary, EtcdCheckSeverity.Passed, "36 checks passed", "")),
         ],
         ["file-checks"] =
@@ -144,18 +266,59 @@ public sealed class ApprovedViewTests
             File("/etc/kubernetes/pki/etcd/server.crt", "0644"),
             File("/etc/kubernetes/pki/etcd/server.key", "0644", "mode 0644, expected 0600"),
         ],
-        ["certificates.healthy"] = [.. new[] { EtcdCertificateSource.Host, EtcdCertificateSource.Served, EtcdCertificateSource.Staging }.Select(source => Certificate(364, source, ""))],
+        ["certificates.healthy"] = [.. new[] { EtcdCertificateSource.Host, EtcdCertificateSource.Served, EtcdCertificateSource.Staging }
+            .Select(source => Certificate(364, source, ""))],
         ["certificates.broken"] =
         [
-            Certificate(null, EtcdCertificateSource.Served, "https://10.0.0.8:2379", new EtcdCertificateFinding(EtcdCertificateState.NotServed, "dial tcp 10.0.0.8:2379: connect: connection refused")),
-            Certificate(12, EtcdCertificateSource.Host, "/etc/kubernetes/pki/etcd/server.crt", new EtcdCertificateFinding(EtcdCertificateState.Expiring, "ends 2026-12-30 17:00:00 UTC")),
+            Certificate(
+                null,
+                EtcdCertificateSource.Served,
+                "https://10.0.0.8:2379",
+                new EtcdCertificateFinding(EtcdCertificateState.NotServed, "dial tcp 10.0.0.8:2379: connect: connection refused")),
+            Certificate(
+                12,
+                EtcdCertificateSource.Host,
+                "/etc/kubernetes/pki/etcd/server.crt",
+                new EtcdCertificateFinding(EtcdCertificateState.Expiring, "ends 2026-12-30 17:00:00 UTC")),
             Certificate(364, EtcdCertificateSource.Staging, "/home/ada/etcd-staging/infra2/pki/etcd/server.crt"),
         ],
-        ["members.healthy"] = [.. Members.Select(m => new EtcdMemberStatus { Topology = Topology, Member = m, Name = m.Name, State = EtcdMemberState.Healthy, Role = m == Members[0] ? EtcdMemberRole.Leader : EtcdMemberRole.Follower, Lag = 0, Version = "3.6.8" })],
+        ["members.healthy"] = [.. Members.Select(m => new EtcdMemberStatus
+        {
+            Topology = Topology,
+            Member = m,
+            Name = m.Name,
+            State = EtcdMemberState.Healthy,
+            Role = m == Members[0] ? EtcdMemberRole.Leader : EtcdMemberRole.Follower,
+            Lag = 0,
+            Version = "3.6.8",
+        })],
         ["members.broken"] =
         [
-            new EtcdMemberStatus { Topology = Topology, Member = Members[0], Name = "infra0", MemberId = "b8e0209f10499c4e", State = EtcdMemberState.Healthy, Role = EtcdMemberRole.Leader, Lag = 0, Version = "3.6.8", Container = EtcdContainerState.Running },
-            new EtcdMemberStatus { Topology = Topology, Member = Members[2], Name = "infra2", MemberId = "b820765565247b8f", State = EtcdMemberState.Unknown, Role = EtcdMemberRole.Follower, Reason = Health[2].Error, Remedy = "Start the host, or make it reachable from this computer. If the host is gone permanently, run Repair-EtcdMember -Member infra2 -Address <new host>." },
+            new EtcdMemberStatus
+            {
+                Topology = Topology,
+                Member = Members[0],
+                Name = "infra0",
+                MemberId = "b8e0209f10499c4e",
+                State = EtcdMemberState.Healthy,
+                Role = EtcdMemberRole.Leader,
+                Lag = 0,
+                Version = "3.6.8",
+                Container = EtcdContainerState.Running,
+            },
+            new EtcdMemberStatus
+            {
+                Topology = Topology,
+                Member = Members[2],
+                Name = "infra2",
+                MemberId = "b820765565247b8f",
+                State = EtcdMemberState.Unknown,
+                Role = EtcdMemberRole.Follower,
+                Reason = Health[2].Error,
+                Remedy =
+                    "Start the host, or make it reachable from this computer. "
+                    + "If the host is gone permanently, run Repair-EtcdMember -Member infra2 -Address <new host>.",
+            },
         ],
         ["quorum.healthy"] = [Healthy.Quorum],
         ["quorum.broken"] = [AtRisk.Quorum with { Problems = ["infra2: context deadline exceeded"] }],
@@ -179,7 +342,9 @@ public sealed class ApprovedViewTests
         session.Runspace.SessionStateProxy.SetVariable("rows", rows);
 
         // PowerShell wraps table cells at word boundaries only in some cultures.
-        string shown = session.Invoke($"[cultureinfo]::CurrentCulture = 'en-US'; $PSStyle.OutputRendering = 'PlainText'; {script} | Out-String -Width 100").RequireNoErrors().Text();
+        string shown = session
+            .Invoke($"[cultureinfo]::CurrentCulture = 'en-US'; $PSStyle.OutputRendering = 'PlainText'; {script} | Out-String -Width 100")
+            .RequireNoErrors().Text();
         string text = string.Join('\n', shown.ReplaceLineEndings("\n").Trim('\n').Split('\n').Select(line => line.TrimEnd())) + "\n";
         string file = Path.Combine(Folder, $"{name}.txt");
         if (Approval.IsUpdating)
@@ -206,7 +371,9 @@ public sealed class ApprovedViewTests
                     Member = m,
                     ServingState = i < healthy ? EtcdServingState.Serving : EtcdServingState.NotServing,
                     IsLeader = i == 0 && healthy > 0,
-                    Health = i < healthy || i == 0 ? Health[0] with { Endpoint = Health[i].Endpoint, Member = m, IsLeader = i == 0 && healthy > 0 } : Health[2],
+                    Health = i < healthy || i == 0
+                        ? Health[0] with { Endpoint = Health[i].Endpoint, Member = m, IsLeader = i == 0 && healthy > 0 }
+                        : Health[2],
                 }),
             ],
         },
@@ -218,19 +385,30 @@ public sealed class ApprovedViewTests
     };
 
     private static EtcdHostCheck Check(EtcdMember member, EtcdHostCheckKind kind, EtcdCheckSeverity severity, string finding, string remedy)
-        => new() { Topology = Topology, Member = member, HostName = $"ubuntu@{member.Address}", Check = kind, Severity = severity, Finding = finding, Remedy = remedy };
+        => new()
+        {
+            Topology = Topology,
+            Member = member,
+            HostName = $"ubuntu@{member.Address}",
+            Check = kind,
+            Severity = severity,
+            Finding = finding,
+            Remedy = remedy,
+        };
 
-    private static EtcdCertificateStatus Certificate(int? days, EtcdCertificateSource source, string path, params EtcdCertificateFinding[] findings) => new()
-    {
-        Topology = Topology,
-        Member = Members[2],
-        Source = source,
-        Name = "etcd/server",
-        Path = path,
-        DaysLeft = days,
-        NotAfter = days is { } left ? new DateTimeOffset(2026, 12, 18, 17, 0, 0, TimeSpan.Zero).AddDays(left) : null,
-        Findings = findings,
-    };
+    private static EtcdCertificateStatus Certificate(
+        int? days, EtcdCertificateSource source, string path, params EtcdCertificateFinding[] findings)
+        => new()
+        {
+            Topology = Topology,
+            Member = Members[2],
+            Source = source,
+            Name = "etcd/server",
+            Path = path,
+            DaysLeft = days,
+            NotAfter = days is { } left ? new DateTimeOffset(2026, 12, 18, 17, 0, 0, TimeSpan.Zero).AddDays(left) : null,
+            Findings = findings,
+        };
 
     private static EtcdFileCheck File(string path, string mode, params string[] findings) => new()
     {

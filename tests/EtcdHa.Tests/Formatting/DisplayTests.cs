@@ -22,7 +22,8 @@ public sealed class DisplayTests : IDisposable
     [InlineData(0.99996, "1s")]
     [InlineData(5.0066037, "5.01s")]
     [InlineData(65.001, "1m5s")]
-    public void A_duration_is_rounded_to_its_significant_digits(double seconds, string text) => Assert.Equal(text, Display.Took(TimeSpan.FromSeconds(seconds)));
+    public void A_duration_is_rounded_to_its_significant_digits(double seconds, string text)
+        => Assert.Equal(text, Display.Took(TimeSpan.FromSeconds(seconds)));
 
     [Fact]
     public void All_members_are_shown_and_not_only_the_first_four() =>

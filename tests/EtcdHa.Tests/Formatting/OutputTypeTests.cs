@@ -10,7 +10,8 @@ namespace EtcdHa.Tests.Formatting;
 /// <summary>Rules for the output of every record of the model. A new record is covered automatically.</summary>
 public sealed class OutputTypeTests : IDisposable
 {
-    private static readonly XElement Views = XDocument.Load(Path.Combine(BuiltModule.Root, "src", "EtcdHa", "Formatting", "Views.xml")).Root!;
+    private static readonly XElement Views =
+        XDocument.Load(Path.Combine(BuiltModule.Root, "src", "EtcdHa", "Formatting", "Views.xml")).Root!;
 
     private readonly PowerShellSession _session = new();
 
@@ -20,20 +21,24 @@ public sealed class OutputTypeTests : IDisposable
     [InlineData("$row, $row | ConvertTo-Json")]
     [InlineData("ConvertTo-Json @($row)")]
     [InlineData("$row | ConvertTo-Json -AsArray")]
-    public void JSON_has_all_properties_enum_names_no_embedded_topology_and_no_depth_warning(string script) => Assert.All(SampleOutput.Types, type =>
-    {
-        ScriptResult result = Run(type, script);
+    public void JSON_has_all_properties_enum_names_no_embedded_topology_and_no_depth_warning(string script)
+        => Assert.All(SampleOutput.Types, type =>
+        {
+            ScriptResult result = Run(type, script);
 
-        Assert.Empty(result.Warnings);
-        using var json = JsonDocument.Parse(result.Text());
-        Assert.Equal(Names(type), json.RootElement[0].EnumerateObject().Select(p => p.Name).Order());
-        AssertJson(SampleOutput.Of(type), json.RootElement[0], isExpanded: true);
-    });
+            Assert.Empty(result.Warnings);
+            using var json = JsonDocument.Parse(result.Text());
+            Assert.Equal(Names(type), json.RootElement[0].EnumerateObject().Select(p => p.Name).Order());
+            AssertJson(SampleOutput.Of(type), json.RootElement[0], isExpanded: true);
+        });
 
     [Fact]
     public void A_record_is_a_dictionary_only_for_ConvertTo_Json() => Assert.All(SampleOutput.Types, type =>
     {
-        Assert.Equal([false, true], Run(type, "$null = $row | ConvertTo-Json; $row -is [Collections.IDictionary]; @($row | Write-Output)[0].Equals($row)").As<bool>());
+        Assert.Equal(
+            [false, true],
+            Run(type, "$null = $row | ConvertTo-Json; $row -is [Collections.IDictionary]; @($row | Write-Output)[0].Equals($row)")
+                .As<bool>());
         Assert.False(SampleOutput.Of(type) is IDictionary or ICollection or IEnumerable);
     });
 
@@ -48,7 +53,11 @@ public sealed class OutputTypeTests : IDisposable
 
     [Fact]
     public void Format_List_shows_all_properties() => Assert.All(SampleOutput.Types, type =>
-        Assert.Equal(Names(type), Lines(type, "Format-List").Select(line => Regex.Match(line, @"^(\w+) +:").Groups[1].Value).Where(name => name.Length > 0).Order()));
+        Assert.Equal(
+            Names(type),
+            Lines(type, "Format-List")
+                .Select(line => Regex.Match(line, @"^(\w+) +:").Groups[1].Value)
+                .Where(name => name.Length > 0).Order()));
 
     [Fact]
     public void Every_table_fits_100_columns_with_all_headers_on_one_line() => Assert.All(Views.Elements("Table"), table =>
@@ -72,7 +81,9 @@ public sealed class OutputTypeTests : IDisposable
     public void Every_default_view_shows_something_also_after_remoting() => Assert.All(SampleOutput.Types, type =>
     {
         Assert.NotEmpty(Lines(type, "Write-Output"));
-        Assert.NotEmpty(Lines(type, "ForEach-Object { [Management.Automation.PSSerializer]::Deserialize([Management.Automation.PSSerializer]::Serialize($_)) }"));
+        Assert.NotEmpty(Lines(
+            type,
+            "ForEach-Object { [Management.Automation.PSSerializer]::Deserialize([Management.Automation.PSSerializer]::Serialize($_)) }"));
     });
 
     private static IEnumerable<string> Names(Type type) => type.GetProperties().Select(p => p.Name).Order();
@@ -98,8 +109,9 @@ public sealed class OutputTypeTests : IDisposable
         }
     }
 
-    private string[] Lines(Type type, string format) => Run(type, $"$PSStyle.OutputRendering = 'PlainText'; $row | {format} | Out-String -Width 100").Text()
-        .Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+    private string[] Lines(Type type, string format)
+        => Run(type, $"$PSStyle.OutputRendering = 'PlainText'; $row | {format} | Out-String -Width 100").Text()
+            .Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
 
     private ScriptResult Run(Type type, string script)
     {

@@ -6,13 +6,20 @@ namespace EtcdHa.Tests.Formatting;
 /// <summary>Creates any record of the model with all properties set to realistic, rather long values.</summary>
 internal static class SampleOutput
 {
-    private const string Sentence = "context deadline exceeded (connecting to 192.168.100.103:2379), so the member did not answer the health check";
+    private const string Sentence =
+        "context deadline exceeded (connecting to 192.168.100.103:2379), so the member did not answer the health check";
 
-    private static readonly EtcdMember Member = new("etcd-prod-01", "192.168.100.101") { SshTarget = new("ubuntu@192.168.100.101"), ExtraArgs = [new("heartbeat-interval", "250")] };
+    private static readonly EtcdMember Member = new("etcd-prod-01", "192.168.100.101")
+    {
+        SshTarget = new("ubuntu@192.168.100.101"),
+        ExtraArgs = [new("heartbeat-interval", "250")],
+    };
 
-    private static readonly EtcdTopology Topology = new() { Name = "production-eu", KubernetesVersion = "v1.36.3", Members = [Member], ControlPlane = [new("ubuntu@192.168.100.110")] };
+    private static readonly EtcdTopology Topology =
+        new() { Name = "production-eu", KubernetesVersion = "v1.36.3", Members = [Member], ControlPlane = [new("ubuntu@192.168.100.110")] };
 
-    public static IEnumerable<Type> Types => typeof(EtcdTopology).Assembly.GetExportedTypes().Where(type => !type.IsAbstract && type.GetMethod("<Clone>$") is not null);
+    public static IEnumerable<Type> Types
+        => typeof(EtcdTopology).Assembly.GetExportedTypes().Where(type => !type.IsAbstract && type.GetMethod("<Clone>$") is not null);
 
     public static object Of(Type type)
     {
@@ -85,7 +92,8 @@ internal static class SampleOutput
         var name when name.EndsWith("Path", StringComparison.Ordinal) => "/etc/kubernetes/pki/etcd/healthcheck-client.crt",
         var name when name.EndsWith("Id", StringComparison.Ordinal) => "b8e0209f10499c4e",
         var name when name.Contains("Version", StringComparison.Ordinal) || name == "Tag" => "v1.33.13",
-        var name when name.Contains("Url", StringComparison.Ordinal) || name.StartsWith("Endpoint", StringComparison.Ordinal) => "https://192.168.100.101:2379",
+        var name when name.Contains("Url", StringComparison.Ordinal) || name.StartsWith("Endpoint", StringComparison.Ordinal)
+            => "https://192.168.100.101:2379",
         _ => Sentence,
     };
 }

@@ -25,7 +25,11 @@ public sealed class ViewColumnTests
     [Fact]
     public void Every_list_property_has_a_plural_name()
     {
-        string[] standardSingularNames = ["SubjectAlternativeName", "ExtendedKeyUsage", "IdentityFile", "CertificateFile", "KnownHostsFile", "JumpHost", "Member", "Health", "ControlPlane"];
+        string[] standardSingularNames =
+        [
+            "SubjectAlternativeName", "ExtendedKeyUsage", "IdentityFile", "CertificateFile", "KnownHostsFile",
+            "JumpHost", "Member", "Health", "ControlPlane",
+        ];
         Assert.Empty(typeof(EtcdTopology).Assembly.GetExportedTypes().SelectMany(type => type.GetProperties())
             .Where(p => p.PropertyType.IsGenericType && p.PropertyType.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))
             .Where(p => !p.Name.EndsWith('s') && !standardSingularNames.Contains(p.Name))

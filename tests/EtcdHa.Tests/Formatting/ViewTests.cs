@@ -16,7 +16,8 @@ public sealed class ViewTests : IDisposable
     [Theory]
     [InlineData("dial tcp 10.0.0.7:2379: connect: connection refused")]
     [InlineData("context deadline exceeded (connecting to 10.0.0.7:2379)")]
-    [InlineData("server refused the client certificate (unknown ca): it was not signed by the CA that the other members of this cluster trust")]
+    [InlineData(
+        "server refused the client certificate (unknown ca): it was not signed by the CA that the other members of this cluster trust")]
     public void The_error_of_an_unhealthy_endpoint_is_not_truncated(string error)
     {
         string shown = Show(new EtcdEndpointHealth
@@ -79,7 +80,10 @@ public sealed class ViewTests : IDisposable
             Actual = "0644",
         });
         Assert.Contains("Member: infra1 (ubuntu@10.0.0.7)", shown, StringComparison.Ordinal);
-        Assert.Contains(Spaceless("Error Mode /etc/kubernetes/pki/etcd/healthcheck-client.key: 0644, expected 0600"), Spaceless(shown), StringComparison.Ordinal);
+        Assert.Contains(
+            Spaceless("Error Mode /etc/kubernetes/pki/etcd/healthcheck-client.key: 0644, expected 0600"),
+            Spaceless(shown),
+            StringComparison.Ordinal);
     }
 
     // PowerShell shows ToString() where it has no view, such as for the details inside an operation.
@@ -87,15 +91,42 @@ public sealed class ViewTests : IDisposable
     public void A_result_as_text_shows_its_member_and_status()
     {
         EtcdFileCheck file = new() { Topology = Topology, Member = Member, HostName = "h", Path = "/p", IsExpected = true, Passed = true };
-        EtcdMemberFiles files = new() { Topology = Topology, Member = Member, HostName = "h", Status = EtcdChange.Updated, Steps = [], IncludesCaKey = false, Duration = default };
+        EtcdMemberFiles files = new()
+        {
+            Topology = Topology,
+            Member = Member,
+            HostName = "h",
+            Status = EtcdChange.Updated,
+            Steps = [],
+            IncludesCaKey = false,
+            Duration = default,
+        };
         EtcdEndpointHealth health = new() { Endpoint = "https://10.0.0.7:2379", Healthy = true, Took = default };
-        EtcdHostCheck check = new() { Topology = Topology, Member = Member, HostName = "h", Check = EtcdHostCheckKind.Swap, Severity = EtcdCheckSeverity.Passed, Finding = "no swap" };
+        EtcdHostCheck check = new()
+        {
+            Topology = Topology,
+            Member = Member,
+            HostName = "h",
+            Check = EtcdHostCheckKind.Swap,
+            Severity = EtcdCheckSeverity.Passed,
+            Finding = "no swap",
+        };
         Assert.Equal(
             [
-                "infra1: /p: passed", "infra1: /p: not there, unread", "infra1: Updated", "https://10.0.0.7:2379: healthy", "https://10.0.0.7:2379: refused", "Passed: infra1: Swap: no swap",
+                "infra1: /p: passed",
+                "infra1: /p: not there, unread",
+                "infra1: Updated",
+                "https://10.0.0.7:2379: healthy",
+                "https://10.0.0.7:2379: refused",
+                "Passed: infra1: Swap: no swap",
             ],
             [
-                $"{file}", $"{file with { Passed = false, Findings = ["not there", "unread"] }}", $"{files}", $"{health}", $"{health with { Healthy = false, Error = "refused" }}", $"{check}",
+                $"{file}",
+                $"{file with { Passed = false, Findings = ["not there", "unread"] }}",
+                $"{files}",
+                $"{health}",
+                $"{health with { Healthy = false, Error = "refused" }}",
+                $"{check}",
             ]);
     }
 
@@ -113,9 +144,19 @@ public sealed class ViewTests : IDisposable
             [
                 new EtcdPlanStep
                 {
-                    Number = 1, Component = EtcdComponent.StaticPod, Member = Member, HostName = "ubuntu@10.0.0.7", Action = "Place file", Target = "/etc/kubernetes/manifests/etcd.yaml",
-                    Change = EtcdChange.Updated, After = new EtcdPlanState { Owner = "root:root", Mode = "0600" }, Diff = "@@ -1,1 +1,1 @@\n-    - --a\n+    - --b\n",
-                    RestartsEtcd = true, IsDisruptive = true, QuorumEffect = "etcd on infra1 restarts; 2 of 3 stay, quorum 2", Reason = "content differs",
+                    Number = 1,
+                    Component = EtcdComponent.StaticPod,
+                    Member = Member,
+                    HostName = "ubuntu@10.0.0.7",
+                    Action = "Place file",
+                    Target = "/etc/kubernetes/manifests/etcd.yaml",
+                    Change = EtcdChange.Updated,
+                    After = new EtcdPlanState { Owner = "root:root", Mode = "0600" },
+                    Diff = "@@ -1,1 +1,1 @@\n-    - --a\n+    - --b\n",
+                    RestartsEtcd = true,
+                    IsDisruptive = true,
+                    QuorumEffect = "etcd on infra1 restarts; 2 of 3 stay, quorum 2",
+                    Reason = "content differs",
                 },
             ],
         });
@@ -156,7 +197,10 @@ public sealed class ViewTests : IDisposable
         };
         Assert.Equal("Install-EtcdStaticPod\n> place files on ubuntu@10.0.0.7", EtcdHa.Formatting.Display.CommandAndStep(run));
         Assert.Equal("Install-EtcdStaticPod", EtcdHa.Formatting.Display.CommandAndStep(run with { State = EtcdRunState.Completed }));
-        Assert.Contains(Spaceless("ada@workstation-17 Install-EtcdStaticPod > place files on ubuntu@10.0.0.7"), Spaceless(Show(run)), StringComparison.Ordinal);
+        Assert.Contains(
+            Spaceless("ada@workstation-17 Install-EtcdStaticPod > place files on ubuntu@10.0.0.7"),
+            Spaceless(Show(run)),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -182,7 +226,14 @@ public sealed class ViewTests : IDisposable
     public void A_step_shows_the_change_first_and_then_the_reason()
     {
         const string path = "/etc/kubernetes/pki/etcd";
-        string shown = Show(new EtcdStepResult { Action = "Create directory", Target = path, Change = EtcdChange.Updated, Reason = "mode 0777, desired 0755", Mode = "0755" });
+        string shown = Show(new EtcdStepResult
+        {
+            Action = "Create directory",
+            Target = path,
+            Change = EtcdChange.Updated,
+            Reason = "mode 0777, desired 0755",
+            Mode = "0755",
+        });
         Assert.Matches($@"Updated +Create directory +0755 +{path}\s+> mode 0777, desired 0755", shown);
     }
 
@@ -251,7 +302,11 @@ public sealed class ViewTests : IDisposable
             NotAfter = new DateTimeOffset(2027, 11, 23, 0, 0, 0, TimeSpan.Zero),
             Status = EtcdChange.Created,
             Duration = TimeSpan.FromSeconds(1.25),
-            Steps = [new EtcdStepResult { Action = "Place file", Target = "/c", Change = EtcdChange.Created }, new EtcdStepResult { Action = "Place file", Target = "/k", Change = EtcdChange.Unchanged }],
+            Steps =
+            [
+                new EtcdStepResult { Action = "Place file", Target = "/c", Change = EtcdChange.Created },
+                new EtcdStepResult { Action = "Place file", Target = "/k", Change = EtcdChange.Unchanged },
+            ],
         });
         Assert.Matches(@"ubuntu@10\.0\.0\.10 +Created +1 +infra1 +2027-11-23 +1\.25s", files);
         Assert.Matches(@"infra1 +f4b8d9506752fd3 +b820765565247b8f +https://10\.0\.0\.7:2379", Show(new EtcdMemberIdentity

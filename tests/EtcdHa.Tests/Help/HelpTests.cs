@@ -29,10 +29,13 @@ public sealed partial class HelpTests : IDisposable
                 .OfType<CmdletAttribute>().Select(cmdlet => $"{cmdlet.VerbName}-{cmdlet.NounName}").Order(StringComparer.Ordinal),
         ];
         Ast manifest = Parser.ParseFile(BuiltModule.Manifest, out _, out _);
-        var data = (System.Collections.Hashtable)((HashtableAst)manifest.Find(ast => ast is HashtableAst, searchNestedScriptBlocks: false)!).SafeGetValue();
+        var data = (System.Collections.Hashtable)((HashtableAst)manifest.Find(ast => ast is HashtableAst, searchNestedScriptBlocks: false)!)
+            .SafeGetValue();
         Assert.Equal(classes, ((object[])data["CmdletsToExport"]!).Cast<string>().Order(StringComparer.Ordinal));
         Assert.Equal(classes, Cmdlets().Select(c => c.Name).Order(StringComparer.Ordinal));
-        Assert.All(new[] { "FunctionsToExport", "AliasesToExport", "VariablesToExport", "RequiredAssemblies" }, key => Assert.Empty((object[])data[key]!));
+        Assert.All(
+            new[] { "FunctionsToExport", "AliasesToExport", "VariablesToExport", "RequiredAssemblies" },
+            key => Assert.Empty((object[])data[key]!));
     }
 
     [Fact]
@@ -54,11 +57,14 @@ public sealed partial class HelpTests : IDisposable
     [Fact]
     public void Every_parameter_is_documented() => Assert.All(Cmdlets(), cmdlet =>
     {
-        Dictionary<string, object> documented = Items(Property(Help(cmdlet.Name), "parameters"), "parameter").ToDictionary(p => Text(p, "name"));
-        string[] actual = [.. cmdlet.ParameterSets.SelectMany(s => s.Parameters).Select(p => p.Name).Distinct().Except(Cmdlet.CommonParameters)];
+        Dictionary<string, object> documented =
+            Items(Property(Help(cmdlet.Name), "parameters"), "parameter").ToDictionary(p => Text(p, "name"));
+        string[] actual =
+            [.. cmdlet.ParameterSets.SelectMany(s => s.Parameters).Select(p => p.Name).Distinct().Except(Cmdlet.CommonParameters)];
         Assert.Equal(actual.Order(StringComparer.Ordinal), documented.Keys.Order(StringComparer.Ordinal));
         Assert.All(documented, parameter =>
-            Assert.True(Paragraphs(Property(parameter.Value, "description")).Any(text => text.Length > 0), $"{cmdlet.Name} -{parameter.Key}"));
+            Assert.True(
+                Paragraphs(Property(parameter.Value, "description")).Any(text => text.Length > 0), $"{cmdlet.Name} -{parameter.Key}"));
     });
 
     [Fact]

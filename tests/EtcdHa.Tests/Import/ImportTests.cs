@@ -6,7 +6,8 @@ namespace EtcdHa.Tests.Import;
 
 public class ImportTests
 {
-    private const string UseCore = "(TabExpansion2 'New-EtcdSshTarget -').CompletionMatches.Count; New-EtcdSshTarget h -ConnectTimeout 1m30s";
+    private const string UseCore =
+        "(TabExpansion2 'New-EtcdSshTarget -').CompletionMatches.Count; New-EtcdSshTarget h -ConnectTimeout 1m30s";
     private static readonly string Import = $"Import-Module '{BuiltModule.Manifest}'";
 
     [Fact]
@@ -23,7 +24,9 @@ public class ImportTests
         using var session = new PowerShellSession();
         Assert.Equal("ubuntu@h:2222", session.Invoke("[EtcdHa.EtcdSshTarget] 'ubuntu@h:2222'").RequireNoErrors().Text());
         session.Invoke(UseCore).RequireNoErrors();
-        Assert.Equal("False", session.Invoke("$null -ne ('EtcdHa.Core.Configuration.Releases.KubernetesReleases' -as [type])").RequireNoErrors().Text());
+        Assert.Equal(
+            "False",
+            session.Invoke("$null -ne ('EtcdHa.Core.Configuration.Releases.KubernetesReleases' -as [type])").RequireNoErrors().Text());
     }
 
     [Fact]
@@ -32,7 +35,9 @@ public class ImportTests
         using var session = new PowerShellSession();
         session.Invoke(UseCore).RequireNoErrors();
         session.Invoke("Remove-Module EtcdHa").RequireNoErrors();
-        Assert.Equal("CommandNotFoundException", Assert.Single(session.Invoke("$PSModuleAutoLoadingPreference = 'None'; New-EtcdSshTarget h").Errors).FullyQualifiedErrorId);
+        Assert.Equal(
+            "CommandNotFoundException",
+            Assert.Single(session.Invoke("$PSModuleAutoLoadingPreference = 'None'; New-EtcdSshTarget h").Errors).FullyQualifiedErrorId);
         session.Invoke(Import).RequireNoErrors();
         session.Invoke(UseCore).RequireNoErrors();
         session.Invoke(Import + " -Force").RequireNoErrors();
@@ -74,7 +79,8 @@ public class ImportTests
         session.Invoke(UseCore).RequireNoErrors();
         AssemblyLoadContext own = AssemblyLoadContext.All.Single(context => context.Name == "EtcdHa");
         Assert.Contains(own.Assemblies, assembly => assembly.GetName().Name == "EtcdHa.Core");
-        Assert.DoesNotContain(own.Assemblies, assembly => assembly.GetName().Name is "EtcdHa" or "EtcdHa.Model" or "System.Management.Automation");
+        Assert.DoesNotContain(
+            own.Assemblies, assembly => assembly.GetName().Name is "EtcdHa" or "EtcdHa.Model" or "System.Management.Automation");
     }
 
     [Fact]

@@ -3,7 +3,9 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Lint;
 
-/// <summary>A test that measures time fails on a busy machine. Use a fake clock or <see cref="HangGuard"/>, or measure in the benchmark.</summary>
+/// <summary>
+/// A test that measures time fails on a busy machine. Use a fake clock or <see cref="HangGuard"/>, or measure in the benchmark.
+/// </summary>
 public sealed partial class ElapsedTimeTests
 {
     [Theory]

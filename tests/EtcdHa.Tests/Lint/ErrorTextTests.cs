@@ -14,12 +14,14 @@ public partial class ErrorTextTests
     private static readonly (string File, string Text)[] Sources =
     [
         .. new[] { "EtcdHa", "EtcdHa.Model", "EtcdHa.Core" }
-            .SelectMany(project => Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "src", project), "*.cs", SearchOption.AllDirectories))
+            .SelectMany(
+                project => Directory.EnumerateFiles(Path.Combine(BuiltModule.Root, "src", project), "*.cs", SearchOption.AllDirectories))
             .Where(file => !file.Contains($"{Path.DirectorySeparatorChar}obj{Path.DirectorySeparatorChar}", StringComparison.Ordinal))
             .Select(file => (file, File.ReadAllText(file))),
     ];
 
-    private static readonly HashSet<string> Used = [.. Sources.SelectMany(source => Use().Matches(source.Text)).Select(use => use.Groups[1].Value)];
+    private static readonly HashSet<string> Used =
+        [.. Sources.SelectMany(source => Use().Matches(source.Text)).Select(use => use.Groups[1].Value)];
 
     [Fact]
     public void Every_message_has_an_action_and_every_action_a_message() => Assert.All(Texts.Keys, key =>
@@ -45,7 +47,8 @@ public partial class ErrorTextTests
     });
 
     [Fact]
-    public void Every_text_ends_with_punctuation_a_placeholder_or_a_command() => Assert.All(Texts, text => Assert.Matches(@"([.:?]|\{[0-9]+\}|: [^.]+)$", text.Value));
+    public void Every_text_ends_with_punctuation_a_placeholder_or_a_command()
+        => Assert.All(Texts, text => Assert.Matches(@"([.:?]|\{[0-9]+\}|: [^.]+)$", text.Value));
 
     private static int Wanted(string text) => Placeholders(text).DefaultIfEmpty(-1).Max() + 1;
 
@@ -56,7 +59,8 @@ public partial class ErrorTextTests
     [
         .. from source in Sources
            from match in Throw().Matches(source.Text)
-           select new Thrown(Path.GetFileName(source.File), match.Groups["id"].Value, CountArguments(source.Text, match.Index + match.Length)),
+           select new Thrown(
+               Path.GetFileName(source.File), match.Groups["id"].Value, CountArguments(source.Text, match.Index + match.Length)),
     ];
 
     // Arguments after the id, up to the parenthesis that closes the call. Null: an array or a spread is passed, its length unknown.

@@ -32,7 +32,8 @@ public sealed partial class FaultTableTests
     }
 
     [Fact]
-    public void Every_test_named_in_the_table_exists() => Assert.DoesNotContain(Table.Values.SelectMany(names => names), name => !Tests.Contains(name));
+    public void Every_test_named_in_the_table_exists()
+        => Assert.DoesNotContain(Table.Values.SelectMany(names => names), name => !Tests.Contains(name));
 
     [Fact]
     public void Every_test_of_a_fault_is_in_its_row()
@@ -65,7 +66,8 @@ public sealed partial class FaultTableTests
     [InlineData("", "[Fact, Integration]", true, "CI")]
     public void The_tier_comes_from_the_attributes_of_the_method_and_its_class(string onClass, string onMethod, bool isLab, string tier)
     {
-        string source = $"{onClass}\npublic sealed class A\n{{\n    [Soak]\n    public void B() {{ }}\n\n    {onMethod}\n    public void C() {{ }}\n}}";
+        string source =
+            $"{onClass}\npublic sealed class A\n{{\n    [Soak]\n    public void B() {{ }}\n\n    {onMethod}\n    public void C() {{ }}\n}}";
 
         Assert.Equal([("B", "Soak"), ("C", tier)], TestsIn(source, isLab));
     }

@@ -13,8 +13,12 @@ public sealed partial class ShellTextTests
     [Fact]
     public void No_source_that_makes_shell_text_interpolates_a_variable_between_single_quotes() => Assert.Empty(
         Sources(Core)
-            .Where(file => file.Split('/') is not (["Configuration" or "Documents" or "Staging", ..] or ["Transport", "Ssh", ..] or [.., "RunText.cs" or "RecoveryOptions.cs"]))
-            .SelectMany(file => File.ReadAllLines(Path.Combine(Core, file)).Where(line => HandQuoted().IsMatch(line)).Select(line => $"{file}: {line.Trim()}")));
+            .Where(
+                file => file.Split('/') is not (["Configuration" or "Documents" or "Staging", ..] or ["Transport", "Ssh", ..]
+                    or [.., "RunText.cs" or "RecoveryOptions.cs"]))
+            .SelectMany(file => File.ReadAllLines(Path.Combine(Core, file))
+                .Where(line => HandQuoted().IsMatch(line))
+                .Select(line => $"{file}: {line.Trim()}")));
 
     // Queries that run in one round trip share one answer, so a query would read the rows of another query that uses the same name.
     [Fact]

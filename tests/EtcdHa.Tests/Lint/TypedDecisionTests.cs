@@ -4,7 +4,9 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Lint;
 
-/// <summary>Searches the source for the usual ways in which a decision reads a text that was written for people. It cannot find all.</summary>
+/// <summary>
+/// Searches the source for the usual ways in which a decision reads a text that was written for people. It cannot find all.
+/// </summary>
 public sealed partial class TypedDecisionTests
 {
     // The code that may search a message, and why.
@@ -34,11 +36,14 @@ public sealed partial class TypedDecisionTests
 
     [Fact]
     public void Only_the_listed_code_searches_a_variable_that_is_named_like_a_message() => Assert.Empty(
-        Sources.SelectMany(source => TextRead().Matches(source.Text).Select(match => $"{source.File}: {match.Value}")).Except(Allowed.Keys));
+        Sources.SelectMany(source => TextRead().Matches(source.Text).Select(match => $"{source.File}: {match.Value}"))
+            .Except(Allowed.Keys));
 
     [Fact]
     public void Every_error_whose_class_gives_no_category_has_one_in_the_table() => Assert.Equal(
-        Sources.SelectMany(source => FileError().Matches(source.Text)).SelectMany(match => match.Groups["id"].Captures).Select(id => id.Value).Distinct().Order(StringComparer.Ordinal),
+        Sources.SelectMany(source => FileError().Matches(source.Text))
+            .SelectMany(match => match.Groups["id"].Captures).Select(id => id.Value).Distinct()
+            .Order(StringComparer.Ordinal),
         ErrorRecords.Categories.Keys.Select(id => id.ToString()).Order(StringComparer.Ordinal));
 
     // Matches a search in a message, or its comparison with a literal. An ErrorId is stable, so it may be compared as a whole.
@@ -48,6 +53,8 @@ public sealed partial class TypedDecisionTests
     private static partial Regex TextRead();
 
     // Also matches a method that returns such an exception with a target-typed new(…).
-    [GeneratedRegex(@"Etcd(?:Staging|Plan)Exception(?:\(|\s+\w+\([^)]*\)\s*=>\s*new\()[^"";{]*?EtcdError\.(?<id>\w+)(?:\s*:\s*EtcdError\.(?<id>\w+))?", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"Etcd(?:Staging|Plan)Exception(?:\(|\s+\w+\([^)]*\)\s*=>\s*new\()[^"";{]*?EtcdError\.(?<id>\w+)(?:\s*:\s*EtcdError\.(?<id>\w+))?",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex FileError();
 }

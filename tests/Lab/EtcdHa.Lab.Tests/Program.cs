@@ -8,7 +8,9 @@ namespace EtcdHa.Lab.Tests;
 internal static class Program
 {
     private static Task<int> Main(string[] arguments)
-        => arguments is ["watch", string staging, string file, .. string[] rest] ? WatchAsync(staging, file, rest) : ConsoleRunner.Run(arguments);
+        => arguments is ["watch", string staging, string file, .. string[] rest]
+            ? WatchAsync(staging, file, rest)
+            : ConsoleRunner.Run(arguments);
 
     // Writes the report to standard error, and returns the command's exit code.
     private static async Task<int> WatchAsync(string staging, string file, string[] arguments)
@@ -16,7 +18,8 @@ internal static class Program
         LabHost[] members = [.. LabEnvironment.AllHosts().Where(h => Directory.Exists(Path.Combine(staging, h.Name)))];
         if (members.Length == 0)
         {
-            await Console.Error.WriteLineAsync($"lab watch: {staging} is no staging folder of a cluster on the lab's hosts").ConfigureAwait(false);
+            await Console.Error
+                .WriteLineAsync($"lab watch: {staging} is no staging folder of a cluster on the lab's hosts").ConfigureAwait(false);
             return 64;
         }
 

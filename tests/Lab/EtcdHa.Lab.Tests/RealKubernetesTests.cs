@@ -3,7 +3,9 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Operations under a real kubelet and containerd, with a control plane from <c>kubeadm init</c> and a client that keeps writing.</summary>
+/// <summary>
+/// Operations under a real kubelet and containerd, with a control plane from <c>kubeadm init</c> and a client that keeps writing.
+/// </summary>
 [RealStabilityPeriod]
 public sealed class RealKubernetesTests
 {
@@ -25,7 +27,8 @@ public sealed class RealKubernetesTests
         Assert.NotEqual(oldCertificate, controlPlane.Sha256(ClientCertificate));
 
         await client.WithoutFailuresAsync(
-            "member replacement", () => folder.Succeed($"T | Add-EtcdMember {spare.Name}={spare.Address}; T | Remove-EtcdMember -Member infra2"));
+            "member replacement",
+            () => folder.Succeed($"T | Add-EtcdMember {spare.Name}={spare.Address}; T | Remove-EtcdMember -Member infra2"));
         await client.WithoutFailuresAsync("backup", () => folder.Succeed("T | Backup-EtcdCluster -Path ./under-load"));
         client.RequireNothingLost();
 
@@ -49,11 +52,13 @@ public sealed class RealKubernetesTests
 
         Assert.NotEqual(apiServer, controlPlane.ApiServerProcess());
         Assert.DoesNotContain("newer-than-the-backup", KubernetesClient.CachedConfigMaps(controlPlane));
-        Assert.DoesNotContain(hosts[2].Address, controlPlane.Kubectl("get configmap kubeadm-config -n kube-system -o yaml"), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            hosts[2].Address, controlPlane.Kubectl("get configmap kubeadm-config -n kube-system -o yaml"), StringComparison.Ordinal);
         await client.WithoutFailuresAsync("comparison", folder.RequireNoDrift);
         client.RequireNothingLost();
 
-        IEnumerable<EtcdFindingId> Findings() => folder.Succeed("(T | Get-EtcdCluster -Timeout 120).Findings").As<EtcdFinding>().Select(f => f.Id);
+        IEnumerable<EtcdFindingId> Findings()
+            => folder.Succeed("(T | Get-EtcdCluster -Timeout 120).Findings").As<EtcdFinding>().Select(f => f.Id);
     }
 
     [LabFact]
@@ -159,7 +164,8 @@ public sealed class RealKubernetesTests
         string oldCa = controlPlane[0].Sha256(CaCertificate);
         string[] apiServers = [.. controlPlane.Select(host => host.ApiServerProcess())];
 
-        await client.WithoutFailuresAsync("CA rotation", () => folder.Succeed("T | Update-EtcdCertificateAuthority", TimeSpan.FromMinutes(15)));
+        await client.WithoutFailuresAsync(
+            "CA rotation", () => folder.Succeed("T | Update-EtcdCertificateAuthority", TimeSpan.FromMinutes(15)));
 
         Assert.All(controlPlane, host => Assert.NotEqual(oldCa, host.Sha256(CaCertificate)));
         Assert.All(controlPlane, (host, index) => Assert.NotEqual(apiServers[index], host.ApiServerProcess()));
@@ -178,8 +184,10 @@ public sealed class RealKubernetesTests
         await using var client = new KubernetesClient(hosts[3]);
 
         await client.WithoutFailuresAsync(
-            "upgrade", () => folder.Succeed("T | Update-EtcdCluster -EtcdVersion ($lab.ImageTag -replace '-.*')", TimeSpan.FromMinutes(10)));
-        Assert.All(folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>(), health => Assert.NotEqual("3.5.16", health.Version));
+            "upgrade",
+            () => folder.Succeed("T | Update-EtcdCluster -EtcdVersion ($lab.ImageTag -replace '-.*')", TimeSpan.FromMinutes(10)));
+        Assert.All(
+            folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>(), health => Assert.NotEqual("3.5.16", health.Version));
 
         // Only the leader is certain to have every acknowledged write.
         string leader = folder.Succeed("(T | Test-EtcdClusterHealth | Where-Object IsLeader).Member.Name").As<string>().Single();
@@ -268,7 +276,9 @@ public sealed class RealKubernetesTests
 
         Assert.Equal([true, true, true], health.Select(endpoint => endpoint.Healthy));
         Assert.All(hosts, host => Assert.Contains("--pod-manifest-path=", host.Root("pgrep -ax kubelet"), StringComparison.Ordinal));
-        Assert.All(hosts, host => Assert.Contains("kubeadm.k8s.io/v1beta1", host.Root("cat /home/ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal));
+        Assert.All(
+            hosts,
+            host => Assert.Contains("kubeadm.k8s.io/v1beta1", host.Root("cat /home/ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal));
     }
 
     private static void InitControlPlane(OperatorFolder folder, params LabHost[] hosts)

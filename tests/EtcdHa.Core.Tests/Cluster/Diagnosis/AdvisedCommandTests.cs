@@ -12,25 +12,30 @@ public sealed class AdvisedCommandTests
 {
     private static readonly string[] Pieces =
     [
-        "'", "\u2018", "\u2019", "\u201A", "\u201B", "\"", "\u201C", "\u201D", "\u201E", "`", "$", "$(1)", "@", "#", ";", "|", "&", ",", "{", ")", "<",
-        " ", "\u00A0", "\n", "\r", "\t", "\0", "\e[2J", "\u009B", "\u202E", "\u2028", "-", "\u2013", "--%", ".", "..", "1", "0x", "e5", "kb", "a", "é", "😀",
+        "'", "\u2018", "\u2019", "\u201A", "\u201B", "\"", "\u201C", "\u201D", "\u201E", "`", "$",
+        "$(1)", "@", "#", ";", "|", "&", ",", "{", ")", "<",
+        " ", "\u00A0", "\n", "\r", "\t", "\0", "\e[2J", "\u009B", "\u202E", "\u2028", "-", "\u2013",
+        "--%", ".", "..", "1", "0x", "e5", "kb", "a", "é", "😀",
     ];
 
-    private static readonly Gen<string> Text = Gen.Choose(1, 6).SelectMany(count => Gen.Elements(Pieces).ArrayOf(count)).Select(string.Concat);
+    private static readonly Gen<string> Text =
+        Gen.Choose(1, 6).SelectMany(count => Gen.Elements(Pieces).ArrayOf(count)).Select(string.Concat);
 
     [Fact]
     public void PowerShell_parses_an_advised_command_into_exactly_the_original_values() => Prop.ForAll(
         Text.ArrayOf(5).ToArbitrary(),
         values =>
         {
-            Proposal proposal = new Proposal("Restore.", "Restore-EtcdCluster").With("SnapshotPath", values[1]).With("LostMember", values[2..4]);
+            Proposal proposal =
+                new Proposal("Restore.", "Restore-EtcdCluster").With("SnapshotPath", values[1]).With("LostMember", values[2..4]);
 
             string line = proposal.ToAction(Samples.Guide() with { Path = values[0] }, values[4]).Command;
 
             ScriptBlockAst script = Parser.ParseInput(line, out _, out ParseError[] errors);
             Assert.Empty(errors);
             var command = (CommandAst)Assert.Single(script.FindAll(node => node is CommandAst, searchNestedScriptBlocks: true));
-            Assert.Equal(["Restore-EtcdCluster", .. values], command.CommandElements.Where(e => e is not CommandParameterAst).SelectMany(ValuesOf));
+            Assert.Equal(
+                ["Restore-EtcdCluster", .. values], command.CommandElements.Where(e => e is not CommandParameterAst).SelectMany(ValuesOf));
             Assert.DoesNotContain(line, c => char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format);
         }).Check(Config.QuickThrowOnFailure.WithMaxTest(3000).WithQuietOnSuccess(true));
 

@@ -25,7 +25,8 @@ public sealed class DataLossFindingTests
 
         EtcdFinding finding = Assert.Single(status.Findings, f => f.IsProblem);
         Assert.Equal((EtcdClusterState.AtRisk, EtcdFindingId.ClusterDataLost), (status.State, finding.Id));
-        Assert.EndsWith("-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[0].Command, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[0].Command, StringComparison.Ordinal);
         Assert.Equal(EtcdActionCondition.DataIsUnwanted, status.NextSteps.Single(step => step.Cmdlet == "Clear-EtcdAlarm").Condition);
         Assert.Equal(status.NextSteps[0].Command, RecoveryOptions.Of(facts)[0].Command);
     }
@@ -81,7 +82,8 @@ public sealed class DataLossFindingTests
     [Fact]
     public void A_better_backup_on_a_host_is_downloaded_first()
     {
-        ScheduledBackup scheduled = new("/backups/c.db", Healthy.Topology.ClusterId!, default, 70) { Uid = ModelFacts.Uid, HasUidKey = true };
+        ScheduledBackup scheduled =
+            new("/backups/c.db", Healthy.Topology.ClusterId!, default, 70) { Uid = ModelFacts.Uid, HasUidKey = true };
 
         IReadOnlyList<EtcdAction> steps =
             ClusterStatus.Of(Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Backups = [scheduled] }), 1)).NextSteps;
@@ -126,7 +128,8 @@ public sealed class DataLossFindingTests
 
         EtcdAction last = ClusterStatus.Of(ModelFacts.Of(new([Up, Wiped, Wiped])) with { Snapshots = [unknown] }).NextSteps[1];
 
-        Assert.Equal((EtcdActionCondition.SnapshotIsOfThisCluster, unknown.Identity.Name), (last.Condition, last.Parameters["SourceCluster"]));
+        Assert.Equal(
+            (EtcdActionCondition.SnapshotIsOfThisCluster, unknown.Identity.Name), (last.Condition, last.Parameters["SourceCluster"]));
 
         static EtcdSnapshotMember Member(string id) => new(id, "t0") { PeerUrls = ["https://10.0.0.8:2380"] };
     }
@@ -147,13 +150,17 @@ public sealed class DataLossFindingTests
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
 
         Assert.Equal("infra0", steps[0].Parameters["FromMember"]);
-        Assert.Equal(["Restore-EtcdCluster", "Repair-EtcdMember"], steps.Select(step => step.Cmdlet).Where(name => name.Length > 0).Distinct());
+        Assert.Equal(
+            ["Restore-EtcdCluster", "Repair-EtcdMember"], steps.Select(step => step.Cmdlet).Where(name => name.Length > 0).Distinct());
         Assert.NotEmpty(steps.Single(step => step.Cmdlet == "Repair-EtcdMember").DataLoss);
     }
 
     [Fact]
     public void A_snapshot_without_any_write_is_not_advised()
-        => Assert.DoesNotContain("empty.db", Sources(Emptied(Healthy, 1) with { Snapshots = [new(Snapshot("empty.db", 1) with { ClusterUid = null }, Backup("empty.db", 1))] }));
+        => Assert.DoesNotContain(
+            "empty.db",
+            Sources(
+                Emptied(Healthy, 1) with { Snapshots = [new(Snapshot("empty.db", 1) with { ClusterUid = null }, Backup("empty.db", 1))] }));
 
     [Theory]
     [InlineData(false)]
@@ -163,9 +170,11 @@ public sealed class DataLossFindingTests
         string old = Healthy.Topology.ClusterId!;
         ModelHost member = wasRestoredSince ? Up with { Data = Data.Older } : Up;
         ClusterFacts facts = ModelFacts.Of(
-            new([member, member, member]), host => host with { Records = [new(host.ClusterId!, ModelFacts.OtherUid, 2), new(old, ModelFacts.OtherUid, 2)] });
+            new([member, member, member]),
+            host => host with { Records = [new(host.ClusterId!, ModelFacts.OtherUid, 2), new(old, ModelFacts.OtherUid, 2)] });
 
-        EtcdClusterStatus status = ClusterStatus.Of(facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(ModelFacts.OtherUid, 9)) });
+        EtcdClusterStatus status =
+            ClusterStatus.Of(facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(ModelFacts.OtherUid, 9)) });
 
         Assert.Equal(ModelFacts.OtherUid, status.NextSteps[0].Parameters["SourceCluster"]);
         Assert.DoesNotContain(status.NextSteps, step => step.Condition == EtcdActionCondition.None);

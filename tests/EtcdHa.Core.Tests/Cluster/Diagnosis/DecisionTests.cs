@@ -29,11 +29,13 @@ public sealed class DecisionTests(ITestOutputHelper output)
         => Check(Tier.Sample(StatesOfThree(unfinished, workstation), 7), MaxCommands);
 
     [Fact]
-    public void Sampled_states_of_three_members_are_guarded_and_can_be_recovered_by_the_advice() => Check(Sample(1_000, members: 3), MaxCommands);
+    public void Sampled_states_of_three_members_are_guarded_and_can_be_recovered_by_the_advice()
+        => Check(Sample(1_000, members: 3), MaxCommands);
 
     [Fact]
     [Integration]
-    public void Sampled_states_of_five_members_are_guarded_and_can_be_recovered_by_the_advice() => Check(Sample(10_000, members: 5), MaxCommands + 2);
+    public void Sampled_states_of_five_members_are_guarded_and_can_be_recovered_by_the_advice()
+        => Check(Sample(10_000, members: 5), MaxCommands + 2);
 
     private static IEnumerable<ModelCluster> StatesOfThree(string unfinished, string workstation) => ModelCluster.AllOfThree()
         .Select(hosts => new ModelCluster(hosts, Enum.Parse<Unfinished>(unfinished), Enum.Parse<Workstation>(workstation)));
@@ -82,7 +84,8 @@ public sealed class DecisionTests(ITestOutputHelper output)
     }
 
     // Follows the advice until the cluster is healthy, and returns the number of commands.
-    private static int Follow(ModelCluster state, ClusterFacts? facts, bool hostsReturn, Dictionary<(string, bool), int> known, List<string> trace)
+    private static int Follow(
+        ModelCluster state, ClusterFacts? facts, bool hostsReturn, Dictionary<(string, bool), int> known, List<string> trace)
     {
         (string, bool) key = (state.ToString(), hostsReturn || state.Hosts.All(h => h.IsReachable));
         if (known.TryGetValue(key, out int commands))
@@ -95,9 +98,14 @@ public sealed class DecisionTests(ITestOutputHelper output)
         facts ??= ModelFacts.Of(state);
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
         var model = new ModelOperator(state, facts);
-        bool isDone = state is { IsHealthy: true, Unfinished: Unfinished.None or Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped };
+        bool isDone = state is
+        {
+            IsHealthy: true,
+            Unfinished: Unfinished.None or Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped,
+        };
         Assert.True(isDone || ClusterDiagnosis.StateOf(facts, findings) != EtcdClusterState.Ok, "the state is Ok, but the cluster is not");
-        Assert.True(!isDone || findings.All(f => !f.IsProblem || f.Id == EtcdFindingId.NoFaultTolerance), "a healthy cluster has a problem");
+        Assert.True(
+            !isDone || findings.All(f => !f.IsProblem || f.Id == EtcdFindingId.NoFaultTolerance), "a healthy cluster has a problem");
         if (isDone)
         {
             known[key] = 0;
@@ -118,7 +126,8 @@ public sealed class DecisionTests(ITestOutputHelper output)
             }
         }
 
-        trace.AddRange(findings.Where(f => f.IsProblem).Select(f => $"  ({f.Id} {f.Member}: {string.Join(" | ", f.Actions.Select(a => a.Condition))})"));
+        trace.AddRange(findings.Where(f => f.IsProblem)
+            .Select(f => $"  ({f.Id} {f.Member}: {string.Join(" | ", f.Actions.Select(a => a.Condition))})"));
         throw new XunitException("there is no way out");
     }
 
@@ -128,25 +137,33 @@ public sealed class DecisionTests(ITestOutputHelper output)
         foreach (int i in reachable)
         {
             ModelHost host = state.Hosts[i];
-            Refuses(host.Data == Data.Foreign, "rule 2: a host of another cluster is changed", [i], Stop, Operate, Install, CopyFiles, UninstallCluster, ClusterOperation.Restore);
+            Refuses(
+                host.Data == Data.Foreign, "rule 2: a host of another cluster is changed", [i], Stop, Operate, Install, CopyFiles,
+                UninstallCluster, ClusterOperation.Restore);
             Refuses(host.Data != state.Expected, "rule 4: a member is installed without its data", [i], Install);
         }
 
         int empty = reachable.Count(i => state.Hosts[i].Data == Data.Empty);
         Refuses(2 * empty > all.Length, "rule 4: a majority without data can be started", all, Operate, Upgrade, RotateCa);
         Refuses(
-            state.Workstation == Workstation.OldCertificates && state.Hosts.Any(h => h.IsUsable && h.Data != Data.Older), "rule 2: newer certificates are replaced", all,
+            state.Workstation == Workstation.OldCertificates && state.Hosts.Any(h => h.IsUsable && h.Data != Data.Older),
+            "rule 2: newer certificates are replaced",
+            all,
             Install, CopyFiles, Upgrade, AddMember, RepairMember, ClusterOperation.Restore);
         Refuses(
-            state.Workstation == Workstation.OldClusterId && 2 * reachable.Count(i => state.Hosts[i] is { Data: Data.Own, Pod: Pod.Running }) > all.Length,
+            state.Workstation == Workstation.OldClusterId
+                && 2 * reachable.Count(i => state.Hosts[i] is { Data: Data.Own, Pod: Pod.Running }) > all.Length,
             "rule 2: a topology from before a restore is applied", all, Install, Operate, Stop, RepairMember, UninstallCluster);
         Refuses(
-            state.Live == state.Expected && reachable.Any(i => state.IsHeld(i) && state.IsServing(i)) && reachable.Any(i => !state.IsHeld(i) && state.IsServing(i)),
+            state.Live == state.Expected
+                && reachable.Any(i => state.IsHeld(i) && state.IsServing(i))
+                && reachable.Any(i => !state.IsHeld(i) && state.IsServing(i)),
             "rule 3: another command finishes an upgrade", all, Install, AddMember, RotateCa);
         foreach (int i in all.Where(i => state.Live == state.Expected && state.IsServing(i)))
         {
             bool isAllowed = QuorumRule.Decide(new(EtcdQuorumAction.Stop, facts.Topology.Members[i]), facts.View, TimeSpan.Zero).IsAllowed;
-            Assert.True(!isAllowed || state.With([i], h => h with { Pod = Pod.Stopped }).Live is not null, "rule 4: a stop takes away the quorum");
+            Assert.True(
+                !isAllowed || state.With([i], h => h with { Pod = Pod.Stopped }).Live is not null, "rule 4: a stop takes away the quorum");
         }
 
         void Refuses(bool applies, string rule, int[] targets, params ClusterOperation[] operations)

@@ -23,7 +23,8 @@ public sealed class FindingTests
     [Fact]
     public void A_healthy_cluster_is_Ok_and_lists_what_was_not_checked()
     {
-        EtcdClusterStatus status = ClusterStatus.Of(WithHosts(Healthy, h => h with { Etcd = WithManifest(h.Etcd, "state=new", "state=existing") }));
+        EtcdClusterStatus status =
+            ClusterStatus.Of(WithHosts(Healthy, h => h with { Etcd = WithManifest(h.Etcd, "state=new", "state=existing") }));
 
         Assert.Equal((Ok, 0), (status.State, status.NextSteps.Count));
         Assert.All(status.Findings, f => Assert.Equal((CheckSkipped, EtcdFindingSeverity.NotChecked), (f.Id, f.Severity)));
@@ -48,7 +49,8 @@ public sealed class FindingTests
         EtcdQuorum silent = running.Quorum with
         {
             IsMemberListKnown = false,
-            Members = [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
+            Members =
+                [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
         };
 
         ClusterFacts facts = WithHosts(running, h => h with { IsAwaitingFirstQuorum = !isUnreachable })
@@ -65,9 +67,11 @@ public sealed class FindingTests
     [InlineData(true, Ok, 0)]
     [InlineData(false, Degraded, 0)]
     [InlineData(null, Ok, 1)]
-    public void A_connection_between_followers_is_a_problem_only_if_it_is_known_to_be_down(bool? isConnected, EtcdClusterState state, int notes)
+    public void A_connection_between_followers_is_a_problem_only_if_it_is_known_to_be_down(
+        bool? isConnected, EtcdClusterState state, int notes)
     {
-        EtcdClusterStatus status = ClusterStatus.Of(Healthy with { Links = [new(Healthy.Topology.Members[1], Healthy.Topology.Members[2], isConnected)] });
+        EtcdClusterStatus status =
+            ClusterStatus.Of(Healthy with { Links = [new(Healthy.Topology.Members[1], Healthy.Topology.Members[2], isConnected)] });
 
         Assert.Equal((state, ClusterStatus.Of(Healthy).Notes.Count + notes), (status.State, status.Notes.Count));
     }
@@ -77,7 +81,8 @@ public sealed class FindingTests
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
 
-        EtcdFinding finding = Problem(facts with { HostErrors = new Dictionary<string, string> { ["infra2"] = "Permission denied (publickey)" } }, Degraded);
+        EtcdFinding finding =
+            Problem(facts with { HostErrors = new Dictionary<string, string> { ["infra2"] = "Permission denied (publickey)" } }, Degraded);
 
         Assert.Equal((CheckFailed, "infra2"), (finding.Id, finding.Member));
         Wording.Mentions(finding.Evidence, "Permission denied (publickey)");
@@ -96,7 +101,8 @@ public sealed class FindingTests
     [Fact]
     public void A_member_with_other_data_than_the_majority_is_repaired()
     {
-        EtcdAction repair = Assert.Single(Problem(Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Inconsistent), AtRisk).Actions);
+        EtcdAction repair = Assert.Single(
+            Problem(Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Inconsistent), AtRisk).Actions);
 
         Assert.Equal("Repair-EtcdMember", repair.Cmdlet);
         Assert.Equal(["infra2"], (string[])repair.Parameters["Member"]!);
@@ -113,7 +119,8 @@ public sealed class FindingTests
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
 
-        EtcdClusterStatus status = ClusterStatus.Of(facts with { Comparison = [.. facts.Comparison.Select(row => row with { State = EtcdDataState.NoMajority })] });
+        EtcdClusterStatus status = ClusterStatus.Of(
+            facts with { Comparison = [.. facts.Comparison.Select(row => row with { State = EtcdDataState.NoMajority })] });
 
         Assert.All(status.NextSteps, step => Assert.Empty(step.Command));
     }
@@ -126,12 +133,14 @@ public sealed class FindingTests
         Assert.Equal(EtcdActionCondition.None, Repair(facts).Condition);
         Assert.Equal(EtcdActionCondition.DataIsUnwanted, Repair(facts with { Comparison = [] }).Condition);
 
-        static EtcdAction Repair(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps.Single(step => step.Cmdlet == "Repair-EtcdMember");
+        static EtcdAction Repair(ClusterFacts facts)
+            => ClusterStatus.Of(facts).NextSteps.Single(step => step.Cmdlet == "Repair-EtcdMember");
     }
 
     [Fact]
     public void A_member_that_was_stopped_on_purpose_is_started_only_if_its_maintenance_is_finished() => Assert.Equal(
-        EtcdActionCondition.MaintenanceIsFinished, Assert.Single(ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Stopped }]))).NextSteps).Condition);
+        EtcdActionCondition.MaintenanceIsFinished,
+        Assert.Single(ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Stopped }]))).NextSteps).Condition);
 
     [Fact]
     public void A_refresh_states_that_it_loses_the_edits_of_the_topology()
@@ -157,7 +166,9 @@ public sealed class FindingTests
     {
         ClusterFacts facts = WithHealth(ModelFacts.Of(new([Up, Up, Wiped])), health => health with { Alarms = ["NOSPACE"] });
 
-        Wording.Mentions(ClusterDiagnosis.Of(facts).Single(f => f.Id == AlarmActive).Actions[0].Description, $"Clear-EtcdAlarm '{facts.Topology.Path}' -Recover");
+        Wording.Mentions(
+            ClusterDiagnosis.Of(facts).Single(f => f.Id == AlarmActive).Actions[0].Description,
+            $"Clear-EtcdAlarm '{facts.Topology.Path}' -Recover");
     }
 
     [Theory]
@@ -167,9 +178,13 @@ public sealed class FindingTests
     {
         const string Name = KubeadmCertificates.ApiServerClientName;
         DateTimeOffset issued = ModelFacts.Now.AddDays(days - 100);
-        PlacedCertificate old = new(Make.Leaf(Make.Ca(), Make.Profile(Name, Healthy.Topology.Members[2]), issued, TimeSpan.FromDays(100)).Pem, issued);
+        PlacedCertificate old =
+            new(Make.Leaf(Make.Ca(), Make.Profile(Name, Healthy.Topology.Members[2]), issued, TimeSpan.FromDays(100)).Pem, issued);
 
-        EtcdFinding finding = Problem(WithLastHost(Healthy, h => h with { Certificates = new Dictionary<string, PlacedCertificate>(h.Certificates) { [Name] = old } }), state);
+        EtcdFinding finding = Problem(
+            WithLastHost(
+                Healthy, h => h with { Certificates = new Dictionary<string, PlacedCertificate>(h.Certificates) { [Name] = old } }),
+            state);
 
         Assert.Equal((id, "Update-EtcdCertificate"), (finding.Id, finding.Actions[0].Cmdlet));
     }
@@ -180,7 +195,8 @@ public sealed class FindingTests
     [InlineData("--force-new-cluster")]
     public void A_dangerous_flag_that_is_not_in_the_topology_is_removed_by_an_installation(string flag)
     {
-        EtcdFinding finding = Problem(WithLastHost(Healthy, h => h with { Etcd = WithManifest(h.Etcd, "    - etcd\n", $"    - etcd\n    - {flag}\n") }), Degraded);
+        EtcdFinding finding = Problem(
+            WithLastHost(Healthy, h => h with { Etcd = WithManifest(h.Etcd, "    - etcd\n", $"    - etcd\n    - {flag}\n") }), Degraded);
 
         Assert.Equal((DangerousSetting, "Install-EtcdCluster"), (finding.Id, finding.Actions[0].Cmdlet));
         Wording.Mentions(finding.Evidence, flag);
@@ -194,7 +210,15 @@ public sealed class FindingTests
     {
         EtcdBackup[] backups = hoursAgo is not { } hours ? [] :
         [
-            new() { Path = "/b/1.db", Cluster = "prod", ClusterId = Healthy.Topology.ClusterId, Time = ModelFacts.Now.AddHours(-hours), Source = "", Snapshot = Healthy.Snapshots[0].Content },
+            new()
+            {
+                Path = "/b/1.db",
+                Cluster = "prod",
+                ClusterId = Healthy.Topology.ClusterId,
+                Time = ModelFacts.Now.AddHours(-hours),
+                Source = "",
+                Snapshot = Healthy.Snapshots[0].Content,
+            },
         ];
 
         EtcdClusterStatus status = ClusterStatus.Of(Healthy with { Backups = backups, BackupFolder = "/b" });
@@ -323,7 +347,8 @@ public sealed class FindingTests
     [Fact]
     public void An_unreachable_host_gets_one_action_in_case_it_can_return_and_one_in_case_it_is_gone()
     {
-        EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.Exited, IsReachable: false)])));
+        EtcdClusterStatus status =
+            ClusterStatus.Of(ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.Exited, IsReachable: false)])));
 
         Assert.Equal([EtcdActionCondition.HostCanReturn, EtcdActionCondition.HostIsGone], status.NextSteps.Select(step => step.Condition));
         Assert.Null(status.NextSteps[1].Parameters["Address"]);
@@ -353,7 +378,12 @@ public sealed class FindingTests
         {
             Topology = stale,
             Staged = facts.Staged with { Topology = stale },
-            Schedule = new() { Topology = stale, Time = ModelFacts.Now, Hosts = [new(stale.Members[1], EtcdBackupScheduleState.Missing, "no timer")] },
+            Schedule = new()
+            {
+                Topology = stale,
+                Time = ModelFacts.Now,
+                Hosts = [new(stale.Members[1], EtcdBackupScheduleState.Missing, "no timer")],
+            },
         };
 
         Assert.Equal("Import-EtcdCluster", Assert.Single(ClusterStatus.Of(facts).NextSteps).Cmdlet);
@@ -361,7 +391,8 @@ public sealed class FindingTests
 
     // https://github.com/kubernetes/kubernetes/issues/88574
     [Theory]
-    [InlineData("failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)", true)]
+    [InlineData(
+        "failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)", true)]
     [InlineData("panic: freepages: failed to get all reachable pages (page 17: multiple references)", true)]
     [InlineData("panic: assertion failed: Page expected to be: 5, but self identifies as 0", true)]
     [InlineData("failed to open database: invalid database", true)]
@@ -389,7 +420,8 @@ public sealed class FindingTests
             Etcd = h.Etcd with { Manifest = null, DataIds = null, Own = [h.Etcd.Own[0] with { HoldsData = false, HoldsOtherData = true }] },
             Certificates = new Dictionary<string, PlacedCertificate>(h.Certificates)
             {
-                [KubeadmCertificates.ServerName] = new(Make.Leaf(Make.Ca(), Make.Profile(KubeadmCertificates.ServerName, h.Member), issued, TimeSpan.FromDays(1)).Pem, issued),
+                [KubeadmCertificates.ServerName] = new(
+                    Make.Leaf(Make.Ca(), Make.Profile(KubeadmCertificates.ServerName, h.Member), issued, TimeSpan.FromDays(1)).Pem, issued),
             },
         });
 
@@ -417,7 +449,15 @@ public sealed class FindingTests
         // The members respond with another cluster ID than the topology's.
         ClusterFacts facts = ModelFacts.Of(
             new([Up, Up, Up], Workstation: Workstation.OldClusterId),
-            h => h with { Etcd = h.Etcd with { DataIds = haveSameIds ? h.Etcd.DataIds!.Value with { MemberId = 1 } : new(h.Etcd.DataIds!.Value.MemberId, h.Etcd.DataIds.Value.MemberId) } });
+            h => h with
+            {
+                Etcd = h.Etcd with
+                {
+                    DataIds = haveSameIds
+                        ? h.Etcd.DataIds!.Value with { MemberId = 1 }
+                        : new(h.Etcd.DataIds!.Value.MemberId, h.Etcd.DataIds.Value.MemberId),
+                },
+            });
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
@@ -440,7 +480,8 @@ public sealed class FindingTests
     public void The_snapshot_of_an_abandoned_restore_is_not_preferred_to_a_survivor_with_newer_data()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped], Unfinished.RestorePrepared));
-        facts = WithHosts(facts, h => h with { Restore = h.Restore! with { Source = $"{facts.Snapshots[0].Content.Sha256} for id by image" } });
+        facts = WithHosts(
+            facts, h => h with { Restore = h.Restore! with { Source = $"{facts.Snapshots[0].Content.Sha256} for id by image" } });
 
         Assert.Equal("infra0", ClusterStatus.Of(facts).NextSteps[0].Parameters.GetValueOrDefault("FromMember"));
     }
@@ -451,7 +492,10 @@ public sealed class FindingTests
         EtcdClusterStatus status = ClusterStatus.Of(Healthy);
 
         Assert.Equal(Ok, status.State);
-        Assert.EndsWith("-DisableBootstrap", Assert.Single(status.Findings.Single(f => f.Id == BootstrapEnabled).Actions).Command, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "-DisableBootstrap",
+            Assert.Single(status.Findings.Single(f => f.Id == BootstrapEnabled).Actions).Command,
+            StringComparison.Ordinal);
         Assert.Contains(status.Notes, note => note.EndsWith("-DisableBootstrap", StringComparison.Ordinal));
     }
 
@@ -464,7 +508,9 @@ public sealed class FindingTests
 
     private static ClusterFacts Compared(params EtcdDataState[] states) => Healthy with
     {
-        Comparison = [.. Healthy.Comparison.Zip(states, (row, state) => row with { State = state, Reason = state == EtcdDataState.Unknown ? "etcdserver: permission denied" : "" })],
+        Comparison = [.. Healthy.Comparison.Zip(
+            states,
+            (row, state) => row with { State = state, Reason = state == EtcdDataState.Unknown ? "etcdserver: permission denied" : "" })],
     };
 
     private static ClusterFacts WithHealth(ClusterFacts facts, Func<EtcdEndpointHealth, EtcdEndpointHealth> change)

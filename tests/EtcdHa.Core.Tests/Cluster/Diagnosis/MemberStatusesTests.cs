@@ -14,11 +14,14 @@ public sealed class MemberStatusesTests
 
     private static readonly EtcdMember Member = new("infra2", "10.0.0.8");
 
-    private static readonly EtcdTopology Topology = new() { KubernetesVersion = "v1.36.3", Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7"), Member] };
+    private static readonly EtcdTopology Topology =
+        new() { KubernetesVersion = "v1.36.3", Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7"), Member] };
 
-    private static readonly EtcdQuorumMember Down = new() { Name = "infra2", Id = "2", Member = Member, ServingState = EtcdServingState.NotServing, Reason = "connection refused" };
+    private static readonly EtcdQuorumMember Down =
+        new() { Name = "infra2", Id = "2", Member = Member, ServingState = EtcdServingState.NotServing, Reason = "connection refused" };
 
-    private static readonly EtcdEndpointHealth Follows = new() { Endpoint = "", Healthy = true, HasQuorum = false, Took = default, RaftIndex = 90 };
+    private static readonly EtcdEndpointHealth Follows =
+        new() { Endpoint = "", Healthy = true, HasQuorum = false, Took = default, RaftIndex = 90 };
 
     private static readonly (EtcdMemberState State, EtcdQuorumMember? Entry, HostEtcd? Host, string Log)[] Cases =
     [
@@ -111,7 +114,9 @@ public sealed class MemberStatusesTests
 
     // A host with a manifest and no running etcd. dataOf is the member ID in its data; null means no data.
     private static HostEtcd Host(ulong? dataOf)
-        => new([], [], IsKubeletRunning: true, Manifest, new DataOwnership(dataOf is null ? EtcdDataOwner.None : EtcdDataOwner.ThisCluster, ""))
+        => new(
+            [], [], IsKubeletRunning: true, Manifest,
+            new DataOwnership(dataOf is null ? EtcdDataOwner.None : EtcdDataOwner.ThisCluster, ""))
         {
             DataIds = dataOf is { } id ? new WalMetadata(id, Cluster) : null,
         };

@@ -54,7 +54,9 @@ public sealed class MigrationFindingTests
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(Stacked(Move with { KeepsOldMembers = true }, Up, Up, Up)).NextSteps;
 
         Assert.Equal([true, false, false], steps.Select(step => step.Parameters.ContainsKey("KeepOldMembers")));
-        Assert.Equal([EtcdActionCondition.MaintenanceIsFinished, EtcdActionCondition.ChangeIsUnwanted], steps.Skip(1).Select(step => step.Condition));
+        Assert.Equal(
+            [EtcdActionCondition.MaintenanceIsFinished, EtcdActionCondition.ChangeIsUnwanted],
+            steps.Skip(1).Select(step => step.Condition));
     }
 
     [Fact]
@@ -65,12 +67,16 @@ public sealed class MigrationFindingTests
 
         EtcdClusterStatus status = ClusterStatus.Of(facts with { Hosts = [.. facts.Hosts.Select(h => h with { LockHolder = holder })] });
 
-        Assert.EndsWith("-NewMember 'new0=10.0.1.1', 'new1=10.0.1.2'", status.NextSteps.Single(s => s.Cmdlet == "Unlock-EtcdHost").Command, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "-NewMember 'new0=10.0.1.1', 'new1=10.0.1.2'",
+            status.NextSteps.Single(s => s.Cmdlet == "Unlock-EtcdHost").Command,
+            StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_status_of_a_read_only_cluster_names_no_command_that_is_refused()
-        => Assert.DoesNotMatch("Copy-EtcdClientFiles|Register-EtcdBackupSchedule", string.Join('\n', ClusterStatus.Of(Stacked(null, Up, Up, Up)).Notes));
+        => Assert.DoesNotMatch(
+            "Copy-EtcdClientFiles|Register-EtcdBackupSchedule", string.Join('\n', ClusterStatus.Of(Stacked(null, Up, Up, Up)).Notes));
 
     [Fact]
     public void The_summary_shows_the_address_of_a_member_that_is_not_in_the_topology()

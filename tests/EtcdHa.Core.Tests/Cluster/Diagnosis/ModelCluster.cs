@@ -57,7 +57,9 @@ internal enum Workstation
     /// <summary>The certificates were renewed from another workstation.</summary>
     OldCertificates,
 
-    /// <summary>The cluster was restored from another workstation, so the topology has the ID of the <see cref="Data.Older"/> data.</summary>
+    /// <summary>
+    /// The cluster was restored from another workstation, so the topology has the ID of the <see cref="Data.Older"/> data.
+    /// </summary>
     OldClusterId,
 }
 
@@ -116,7 +118,9 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
     /// <summary>False if etcd cannot get into this state. It keeps at least one voter, and allows at most one learner.</summary>
     public bool IsPossible => Hosts.Any(h => h.Role == Role.Voter) && Hosts.Count(h => h.Role == Role.Learner) <= 1;
 
-    /// <summary>Returns every state of three hosts. The members are interchangeable, so states that differ only in order count once.</summary>
+    /// <summary>
+    /// Returns every state of three hosts. The members are interchangeable, so states that differ only in order count once.
+    /// </summary>
     public static IEnumerable<ModelHost[]> AllOfThree() =>
         from a in Enumerable.Range(0, HostStates.Length)
         from b in Enumerable.Range(a, HostStates.Length - a)
@@ -135,14 +139,16 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
     public bool IsServing(int index) => Live is { } live && Votes(live, index);
 
     public bool IsHeld(int index)
-        => (Unfinished == Unfinished.UpgradeHoldsFirst && index == 0) || (Unfinished == Unfinished.UpgradeHoldsLast && index == Hosts.Length - 1);
+        => (Unfinished == Unfinished.UpgradeHoldsFirst && index == 0)
+            || (Unfinished == Unfinished.UpgradeHoldsLast && index == Hosts.Length - 1);
 
     public ModelCluster With(IEnumerable<int> members, Func<ModelHost, ModelHost> change)
         => this with { Hosts = [.. Hosts.Select((host, i) => members.Contains(i) ? change(host) : host)] };
 
     public override string ToString() => $"{string.Join(", ", Hosts)}; {Unfinished}; {Workstation}";
 
-    private bool Votes(Data data, int index) => Hosts[index].Data == data && Hosts[index].Pod == Pod.Running && RoleIn(data, index) == Role.Voter;
+    private bool Votes(Data data, int index)
+        => Hosts[index].Data == data && Hosts[index].Pod == Pod.Running && RoleIn(data, index) == Role.Voter;
 
     private bool HasQuorum(Data data)
     {

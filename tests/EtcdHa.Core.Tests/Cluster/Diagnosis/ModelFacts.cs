@@ -107,7 +107,8 @@ internal static class ModelFacts
     {
         Pod etcd = model.IsRejected(index) ? Pod.Exited : model.Hosts[index].Pod;
         return Hosts.GetOrAdd(
-            (model.Hosts.Length, index, model.Hosts[index].Data, etcd, model.Unfinished, model.Workstation), _ => Inspect(model, index, etcd));
+            (model.Hosts.Length, index, model.Hosts[index].Data, etcd, model.Unfinished, model.Workstation),
+            _ => Inspect(model, index, etcd));
     }
 
     private static InspectedHost Inspect(ModelCluster model, int index, Pod etcd)
@@ -119,16 +120,20 @@ internal static class ModelFacts
         EtcdTopology installed = TopologyOf(size, data == Data.Empty ? Data.Own : data);
 
         // The manifests of the first members keep --initial-cluster-state=new, which makes a host without data dangerous.
-        string manifest = EtcdManifest.Write(installed with { ClusterId = null, ImageTag = model.IsHeld(index) ? "3.4.23-0" : "3.5.16-0" }, member);
+        string manifest = EtcdManifest.Write(
+            installed with { ClusterId = null, ImageTag = model.IsHeld(index) ? "3.4.23-0" : "3.5.16-0" }, member);
         IReadOnlyList<string> command = ManifestDifference.CommandOf(manifest)!;
-        EtcdProcess[] processes = etcd == Pod.Running ? [new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], []))] : [];
+        EtcdProcess[] processes = etcd == Pod.Running
+            ? [new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], []))]
+            : [];
         EtcdDataOwner owner = data switch
         {
             Data.Empty => EtcdDataOwner.None,
             _ when data == model.Expected => EtcdDataOwner.ThisMember,
             _ => EtcdDataOwner.AnotherCluster,
         };
-        HostEtcd host = new(processes, processes, IsKubeletRunning: true, etcd is Pod.Running or Pod.Exited ? manifest : null, new(owner, $"{data} data"))
+        HostEtcd host = new(
+            processes, processes, IsKubeletRunning: true, etcd is Pod.Running or Pod.Exited ? manifest : null, new(owner, $"{data} data"))
         {
             Stopped = etcd == Pod.Stopped ? manifest : null,
             DataIds = data == Data.Empty ? null : new WalMetadata((ulong)index + 1, Convert.ToUInt64(installed.ClusterId, 16)),
@@ -147,7 +152,9 @@ internal static class ModelFacts
         };
         bool isSwapped = unfinished == Unfinished.RestoreSwapped;
         RestoreRecord? restore = isSwapped || unfinished == Unfinished.RestorePrepared
-            ? new(isSwapped ? $"token-{Data.Own}" : "token-next", "another-snapshot for id by image", new(1, 2), isSwapped, HasFile: true, IsReady: false)
+            ? new(
+                isSwapped ? $"token-{Data.Own}" : "token-next", "another-snapshot for id by image",
+                new(1, 2), isSwapped, HasFile: true, IsReady: false)
             : null;
         OperationRecord[] records = unfinished switch
         {

@@ -72,7 +72,8 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         int[] members = Indexes(action.Members);
         if (action.Condition == EtcdActionCondition.HostCanReturn || finding.Id == EtcdFindingId.CheckFailed)
         {
-            ModelCluster next = model.With(members, h => hostsReturn || h.Pod == Pod.Running ? h with { IsReachable = true, Pod = Pod.Running } : h);
+            ModelCluster next =
+                model.With(members, h => hostsReturn || h.Pod == Pod.Running ? h with { IsReachable = true, Pod = Pod.Running } : h);
             return next.Hosts.SequenceEqual(model.Hosts) ? null : next;
         }
 
@@ -111,7 +112,8 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     private ModelCluster Start(ChangeRequest request, int[] members, EtcdAction action)
     {
         Submit(request, action);
-        Require(members.All(i => model.Hosts[i].IsReachable && model.Hosts[i].Data == model.Expected), "a member would start without its data");
+        Require(
+            members.All(i => model.Hosts[i].IsReachable && model.Hosts[i].Data == model.Expected), "a member would start without its data");
         Require(request.Operation == Install || members.All(i => model.Hosts[i].Pod != Pod.NoManifest), "there is no manifest to start");
         return model.With(members, h => h with { Pod = Pod.Running });
     }
@@ -148,7 +150,9 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         Submit(request, action);
         Require(model.Live == model.Expected && !model.IsServing(member), "there is no quorum, or the member is healthy");
         Require(
-            model.Live == Data.Own || model.Hosts[member] is not { Data: Data.Own, IsReachable: true } || action.Condition == EtcdActionCondition.DataIsUnwanted,
+            model.Live == Data.Own
+                || model.Hosts[member] is not { Data: Data.Own, IsReachable: true }
+                || action.Condition == EtcdActionCondition.DataIsUnwanted,
             "newer data is moved aside without a question");
     }
 
@@ -159,8 +163,11 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         Submit(new RestoreDataRequest(MembersAt(model.Indexes.Except(lost))), action);
         Require(model.Live is null && action.DataLoss.Length > 0, "the cluster has a quorum, or the data loss is not stated");
         Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
-        Require(!HasNewest(model) || (source is [var survivor] && model.Hosts[survivor].Data == Data.Own), "the first source is not the newest data");
-        return new([.. model.Hosts.Select(h => h.IsUsable ? ModelHost.Healthy : h with { Role = Role.Voter, Data = h.Data == Data.Own ? Data.Older : h.Data })]);
+        Require(
+            !HasNewest(model) || (source is [var survivor] && model.Hosts[survivor].Data == Data.Own),
+            "the first source is not the newest data");
+        return new([.. model.Hosts.Select(
+            h => h.IsUsable ? ModelHost.Healthy : h with { Role = Role.Voter, Data = h.Data == Data.Own ? Data.Older : h.Data })]);
     }
 
     private ModelCluster Finish(ClusterOperation operation, EtcdAction action)

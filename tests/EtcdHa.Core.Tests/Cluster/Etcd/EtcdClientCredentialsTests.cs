@@ -58,7 +58,9 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         using X509Certificate2 imported = EtcdClientCredentials.ImportIntoKeyStore(store =>
         {
             tried.Add(store);
-            return hasProfile || store != X509KeyStorageFlags.UserKeySet ? X509Certificate2.CreateFromPem(_ca.Pem) : throw new CryptographicException();
+            return hasProfile || store != X509KeyStorageFlags.UserKeySet
+                ? X509Certificate2.CreateFromPem(_ca.Pem)
+                : throw new CryptographicException();
         });
 
         Assert.Equal(expected, tried);

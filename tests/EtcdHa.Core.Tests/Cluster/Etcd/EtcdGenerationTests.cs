@@ -29,7 +29,15 @@ public sealed class EtcdGenerationTests : IDisposable
         {
             [ScriptedEtcd.Range] = new RangeResponse { Header = Header },
             [ScriptedEtcd.Alarm] = new AlarmResponse { Header = Header },
-            [ScriptedEtcd.Status] = new StatusResponse { Header = Header, Version = "3.3.27", DbSize = 20480, Leader = Header.MemberId, RaftIndex = 8, RaftTerm = 2 },
+            [ScriptedEtcd.Status] = new StatusResponse
+            {
+                Header = Header,
+                Version = "3.3.27",
+                DbSize = 20480,
+                Leader = Header.MemberId,
+                RaftIndex = 8,
+                RaftTerm = 2,
+            },
         });
 
         Assert.True(row.Healthy, row.Error);
@@ -41,7 +49,16 @@ public sealed class EtcdGenerationTests : IDisposable
     [Fact]
     public async Task Etcd_3_6_reports_the_quota_and_storage_version_and_size_in_use()
     {
-        var status = new StatusResponse { Header = Header, Version = "3.6.5", DbSize = 20480, DbSizeInUse = 16384, RaftAppliedIndex = 7, IsLearner = true, Leader = 1 };
+        var status = new StatusResponse
+        {
+            Header = Header,
+            Version = "3.6.5",
+            DbSize = 20480,
+            DbSizeInUse = 16384,
+            RaftAppliedIndex = 7,
+            IsLearner = true,
+            Leader = 1,
+        };
 
         EtcdEndpointHealth row = await CheckAsync(new()
         {
@@ -51,7 +68,9 @@ public sealed class EtcdGenerationTests : IDisposable
         });
 
         Assert.True(row.Healthy, row.Error);
-        Assert.Equal(("3.6.0", 2147483648L, 16384L, 7UL, true), (row.StorageVersion, row.DbSizeQuota, row.DbSizeInUse, row.RaftAppliedIndex, row.IsLearner));
+        Assert.Equal(
+            ("3.6.0", 2147483648L, 16384L, 7UL, true),
+            (row.StorageVersion, row.DbSizeQuota, row.DbSizeInUse, row.RaftAppliedIndex, row.IsLearner));
         Assert.Equal((false, "1", "3.5.0"), (row.IsLeader, row.LeaderId, row.DowngradeTarget));
     }
 
@@ -61,7 +80,8 @@ public sealed class EtcdGenerationTests : IDisposable
     [InlineData(StatusCode.InvalidArgument, true)]
     public async Task The_authentication_status_is_derived_from_the_status_code_of_Authenticate(StatusCode answer, bool isOn)
     {
-        await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object> { [ScriptedEtcd.Authenticate] = answer });
+        await using ScriptedEtcd etcd =
+            await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object> { [ScriptedEtcd.Authenticate] = answer });
         Assert.Equal(isOn, await new EtcdHealthClient().CallAsync(etcd.Endpoint, _credentials, VersionChange.IsAuthenticationOn));
     }
 
@@ -119,13 +139,15 @@ public sealed class EtcdGenerationTests : IDisposable
                 .ToByteArray().Concat(Newer("3.6\u0007", -1)).ToArray(),
         });
 
-        Assert.Equal(("3.5[2J.30", "3.6", null, null, null), (row.Version, row.StorageVersion, row.DbSize, row.DbSizeInUse, row.DbSizeQuota));
+        Assert.Equal(
+            ("3.5[2J.30", "3.6", null, null, null), (row.Version, row.StorageVersion, row.DbSize, row.DbSizeInUse, row.DbSizeQuota));
     }
 
     [Fact]
     public async Task A_server_without_the_key_value_service_is_not_healthy()
     {
-        EtcdEndpointHealth row = await CheckAsync(new() { [ScriptedEtcd.Status] = new StatusResponse { Header = Header, Version = "3.5.30" } });
+        EtcdEndpointHealth row =
+            await CheckAsync(new() { [ScriptedEtcd.Status] = new StatusResponse { Header = Header, Version = "3.5.30" } });
 
         Assert.Equal((false, "unknown method", "3.5.30"), (row.Healthy, row.Error, row.Version));
     }
@@ -135,10 +157,12 @@ public sealed class EtcdGenerationTests : IDisposable
     {
         await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>
         {
-            [ScriptedEtcd.MemberList] = new MemberListResponse { Members = { new Member { ID = 1, Name = "a\u001b" }, new Member { ID = 2, IsLearner = true } } },
+            [ScriptedEtcd.MemberList] =
+                new MemberListResponse { Members = { new Member { ID = 1, Name = "a\u001b" }, new Member { ID = 2, IsLearner = true } } },
         });
 
-        IReadOnlyList<EtcdClusterMember> members = await new EtcdHealthClient().ListMembersAsync(etcd.Endpoint, _credentials, TimeSpan.FromSeconds(20));
+        IReadOnlyList<EtcdClusterMember> members =
+            await new EtcdHealthClient().ListMembersAsync(etcd.Endpoint, _credentials, TimeSpan.FromSeconds(20));
 
         Assert.Equal([("1", "a", false), ("2", "", true)], members.Select(m => (m.Id, m.Name, m.IsLearner)));
     }

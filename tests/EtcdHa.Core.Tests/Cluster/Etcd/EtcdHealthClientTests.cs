@@ -43,7 +43,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         string[] status = (await Cluster.EtcdctlAsync("endpoint", "status")).Split('\n');
         Assert.All(rows, row => Assert.Contains(
             status,
-            line => line.StartsWith($"{row.Endpoint}, {row.MemberId}, {row.Version}, {EtcdHealthText.Size(row.DbSize!.Value)}, ", StringComparison.Ordinal)));
+            line => line.StartsWith(
+                $"{row.Endpoint}, {row.MemberId}, {row.Version}, {EtcdHealthText.Size(row.DbSize!.Value)}, ", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -61,7 +62,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 
         // A port that does not respond is an error, not a refusal.
         var nobody = new EtcdEndpoint(new Uri($"https://{Cluster.Addresses[0]}:1"));
-        await Assert.ThrowsAsync<EtcdConnectionException>(() => EtcdConnection.IsAcceptedAsync(nobody, own, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<EtcdConnectionException>(
+            () => EtcdConnection.IsAcceptedAsync(nobody, own, TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -72,7 +74,9 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         IReadOnlyList<EtcdClusterMember> members = await _client.ListMembersAsync(Cluster.Endpoints[1], credentials, HangGuard.Limit);
 
         Assert.Equal(["infra0", "infra1", "infra2"], members.Select(member => member.Name).Order());
-        Assert.Equal(Cluster.Endpoints.Select(endpoint => endpoint.ToString()), members.OrderBy(member => member.Name).SelectMany(member => member.ClientUrls));
+        Assert.Equal(
+            Cluster.Endpoints.Select(endpoint => endpoint.ToString()),
+            members.OrderBy(member => member.Name).SelectMany(member => member.ClientUrls));
         EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[1], credentials, HangGuard.Limit);
         Assert.Equal("infra1", members.Single(member => member.Id == row.MemberId).Name);
     }
@@ -122,7 +126,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         Assert.Null(rows[0].LeaderId);
         Assert.False(rows[0].IsLeader);
         Assert.Equal(3, (await _client.ListMembersAsync(cluster.Endpoints[0], credentials, HangGuard.Limit)).Count);
-        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(cluster.Endpoints[1], credentials, HangGuard.Limit));
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
+            () => _client.ListMembersAsync(cluster.Endpoints[1], credentials, HangGuard.Limit));
         Assert.Equal("EtcdMemberListFailed", error.ErrorId);
         Assert.Contains("connection refused", error.Message, StringComparison.Ordinal);
     }
@@ -135,7 +140,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         using EtcdConnection connection = await EtcdConnection.OpenAsync(single.Endpoints[0], credentials, CancellationToken.None);
         await connection.Cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { "https://127.0.0.1:1" }, IsLearner = true });
 
-        EtcdClusterMember added = (await _client.ListMembersAsync(single.Endpoints[0], credentials, HangGuard.Limit)).Single(member => member.IsLearner);
+        EtcdClusterMember added =
+            (await _client.ListMembersAsync(single.Endpoints[0], credentials, HangGuard.Limit)).Single(member => member.IsLearner);
 
         Assert.Equal(("", 0), (added.Name, added.ClientUrls.Count));
         Assert.True((await _client.CheckAsync(single.Endpoints[0], credentials, HangGuard.Limit)).Healthy);
@@ -176,7 +182,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Never).Guarded();
 
         ApproveRefusal(row.Error);
-        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit));
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
+            () => _client.ListMembersAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit));
         Wording.Mentions(error.Message, row.Error.Split(" (")[0].Split(':')[0]);
     }
 
@@ -230,7 +237,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         Assert.Equal(3, relay.Accepted);
         await HangGuard.UntilAsync(() => relay.Open == 0);
 
-        Task<EtcdEndpointHealth> CheckAsync(string url) => _client.CheckAsync(new EtcdEndpoint(new Uri(url), relay.DialAsync), credentials, HangGuard.Limit);
+        Task<EtcdEndpointHealth> CheckAsync(string url)
+            => _client.CheckAsync(new EtcdEndpoint(new Uri(url), relay.DialAsync), credentials, HangGuard.Limit);
     }
 
     [Fact]
@@ -269,7 +277,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         IReadOnlyList<string> texts = BootstrapIds.Explain(
             topology, [.. rows.Select((row, i) => new RunningIds(topology.Members[i], row.ClusterId, row.MemberId))]);
         Assert.Equal(("", ""), (texts[0], texts[1]));
-        Wording.Approve(texts[2]!.Replace(rows[2].ClusterId!, "<own cluster>", StringComparison.Ordinal).Replace(rows[0].ClusterId!, "<topology's cluster>", StringComparison.Ordinal));
+        Wording.Approve(texts[2]!.Replace(rows[2].ClusterId!, "<own cluster>", StringComparison.Ordinal)
+            .Replace(rows[0].ClusterId!, "<topology's cluster>", StringComparison.Ordinal));
     }
 
     [Fact]

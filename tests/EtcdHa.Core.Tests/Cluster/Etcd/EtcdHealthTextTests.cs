@@ -102,7 +102,8 @@ public sealed partial class EtcdHealthTextTests
         string[] written = [.. rows.RootElement.EnumerateArray().Select(row =>
         {
             JsonElement status = row.GetProperty("Status");
-            return $"{row.GetProperty("Endpoint").GetString()}, {EtcdIds.Hex(status.GetProperty("header").GetProperty("member_id").GetUInt64())}, "
+            return $"{row.GetProperty("Endpoint").GetString()}, "
+                + $"{EtcdIds.Hex(status.GetProperty("header").GetProperty("member_id").GetUInt64())}, "
                 + $"{status.GetProperty("version").GetString()}, {EtcdHealthText.Size(status.GetProperty("dbSize").GetInt64())}";
         })];
 
@@ -136,7 +137,8 @@ public sealed partial class EtcdHealthTextTests
         return (long)(decimal.Parse(number, CultureInfo.InvariantCulture) * unit);
     }
 
-    private static string WithoutNanoseconds(string line) => Milliseconds().Replace(line, match => match.Groups[1].Value.TrimEnd('0') + "ms");
+    private static string WithoutNanoseconds(string line)
+        => Milliseconds().Replace(line, match => match.Groups[1].Value.TrimEnd('0') + "ms");
 
     [GeneratedRegex(@"^(?<endpoint>\S+) is (healthy: successfully committed proposal: took = (?<took>\S+)|unhealthy: failed to commit proposal: (?<error>.*))$")]
     private static partial Regex Line();

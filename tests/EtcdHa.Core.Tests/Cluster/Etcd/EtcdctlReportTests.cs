@@ -22,7 +22,8 @@ public sealed partial class EtcdctlReportTests
             var data = new TheoryData<string, string>();
             foreach (string version in (string[])["etcd-3.4.23", "etcd-3.5.30"])
             {
-                foreach (string file in Directory.GetFiles(Golden.PathOf(version), "*endpoint-health*.txt").Concat(Directory.GetFiles(Golden.PathOf(version), "recover-4-health.txt")))
+                foreach (string file in Directory.GetFiles(Golden.PathOf(version), "*endpoint-health*.txt")
+                    .Concat(Directory.GetFiles(Golden.PathOf(version), "recover-4-health.txt")))
                 {
                     data.Add(version, Path.GetFileName(file));
                 }
@@ -65,7 +66,9 @@ public sealed partial class EtcdctlReportTests
         EtcdEndpointHealth[] rows = [.. Cluster.Members.Select(member =>
         {
             string endpoint = $"https://{member.Address}:2379";
-            Match healthy = lines.Select(l => Regex.Match(l, $"^member (.*) is healthy: got healthy result from {Regex.Escape(endpoint)}$")).FirstOrDefault(m => m.Success) ?? Match.Empty;
+            Match healthy = lines.Select(l => Regex.Match(l, $"^member (.*) is healthy: got healthy result from {Regex.Escape(endpoint)}$"))
+                .FirstOrDefault(m => m.Success)
+                ?? Match.Empty;
             return new EtcdEndpointHealth
             {
                 Topology = Cluster,
@@ -88,7 +91,8 @@ public sealed partial class EtcdctlReportTests
     [Fact]
     public void A_member_that_answers_without_quorum_is_unhealthy_and_not_unreachable()
     {
-        EtcdHealthReport report = EtcdctlReport.V2([Row("https://10.0.0.6:2379") with { MemberId = "a1", Error = "context deadline exceeded (etcdserver: no leader)" }]);
+        EtcdHealthReport report = EtcdctlReport.V2(
+            [Row("https://10.0.0.6:2379") with { MemberId = "a1", Error = "context deadline exceeded (etcdserver: no leader)" }]);
 
         Assert.Equal(["member a1 is unhealthy: got unhealthy result from https://10.0.0.6:2379", "cluster is unavailable"], report.Lines);
         Assert.Equal(5, report.ExitCode);
@@ -97,9 +101,11 @@ public sealed partial class EtcdctlReportTests
     [Fact]
     public void Members_are_sorted_by_the_numeric_value_of_their_IDs()
     {
-        EtcdEndpointHealth[] rows = [.. new[] { "b937cfc18d888873", "f4b8d9506752fd3", "abab6ce480e29c16" }.Select(id => Row(id) with { MemberId = id, Healthy = true })];
+        EtcdEndpointHealth[] rows = [.. new[] { "b937cfc18d888873", "f4b8d9506752fd3", "abab6ce480e29c16" }
+            .Select(id => Row(id) with { MemberId = id, Healthy = true })];
 
-        Assert.Equal(["f4b8d9506752fd3", "abab6ce480e29c16", "b937cfc18d888873", "is"], EtcdctlReport.V2(rows).Lines.Select(l => l.Split(' ')[1]));
+        Assert.Equal(
+            ["f4b8d9506752fd3", "abab6ce480e29c16", "b937cfc18d888873", "is"], EtcdctlReport.V2(rows).Lines.Select(l => l.Split(' ')[1]));
     }
 
     [Fact]
@@ -109,7 +115,9 @@ public sealed partial class EtcdctlReportTests
         EtcdEndpointHealth row = Row("https://127.0.0.2:2379") with { Topology = undecided, Member = undecided.Members[0] };
 
         Assert.Equal("member infra0 is unreachable: [https://127.0.0.2:2379] are all unreachable", EtcdctlReport.V2([row]).Lines[1]);
-        Assert.Equal("member unknown is unreachable: [https://127.0.0.2:2379] are all unreachable", EtcdctlReport.V2([row with { Member = null }]).Lines[1]);
+        Assert.Equal(
+            "member unknown is unreachable: [https://127.0.0.2:2379] are all unreachable",
+            EtcdctlReport.V2([row with { Member = null }]).Lines[1]);
     }
 
     [Fact]
@@ -141,11 +149,13 @@ public sealed partial class EtcdctlReportTests
 
         string json = EtcdctlReport.V3([Row("e") with { Error = error }], EtcdHealthOutput.Json).OutputLines[0];
 
-        Assert.Contains("\"error\":\"a \\\"b\\\" \\\\ \\u003cc\\u003e \\u0026 \\u2028 \u00b5 \\u0001 \\t\\r\\n\"", json, StringComparison.Ordinal);
+        Assert.Contains(
+            "\"error\":\"a \\\"b\\\" \\\\ \\u003cc\\u003e \\u0026 \\u2028 \u00b5 \\u0001 \\t\\r\\n\"", json, StringComparison.Ordinal);
         Assert.Equal(error, JsonDocument.Parse(json).RootElement[0].GetProperty("error").GetString());
     }
 
-    private static EtcdEndpointHealth Row(string endpoint) => new() { Endpoint = endpoint, Healthy = false, Took = TimeSpan.Zero, Error = "refused" };
+    private static EtcdEndpointHealth Row(string endpoint)
+        => new() { Endpoint = endpoint, Healthy = false, Took = TimeSpan.Zero, Error = "refused" };
 
     private static (string[] Lines, int ExitCode) Read(string golden)
     {
@@ -154,7 +164,10 @@ public sealed partial class EtcdctlReportTests
         string[] lines = [.. all[..^1].Where(line => !line.StartsWith("{\"level\"", StringComparison.Ordinal))
             .Select(line => Regex.Replace(line, "[┌┬┐├┼┤└┴┘]", "+").Replace('─', '-').Replace('│', '|'))];
         int exitCode = int.Parse(Regex.Match(all[^1], @"^\[exit (\d+)\]$").Groups[1].ValueSpan, CultureInfo.InvariantCulture);
-        return (lines[0].StartsWith('+') ? [.. Rounded(lines)] : [.. lines.Select(line => Time().Replace(line, m => EtcdHealthText.Duration(Ticks(m.Value))))], exitCode);
+        return (lines[0].StartsWith('+')
+            ? [.. Rounded(lines)]
+            : [.. lines.Select(line => Time().Replace(line, m => EtcdHealthText.Duration(Ticks(m.Value))))],
+            exitCode);
     }
 
     // The time column is as wide as its longest value, so rounding changes the width of every line.
@@ -212,7 +225,8 @@ public sealed partial class EtcdctlReportTests
     private static TimeSpan Ticks(string text)
     {
         decimal number = decimal.Parse(text.TrimEnd('s', 'm'), CultureInfo.InvariantCulture);
-        return TimeSpan.FromTicks((long)(number * (text.EndsWith("ms", StringComparison.Ordinal) ? TimeSpan.TicksPerMillisecond : TimeSpan.TicksPerSecond)));
+        return TimeSpan.FromTicks(
+            (long)(number * (text.EndsWith("ms", StringComparison.Ordinal) ? TimeSpan.TicksPerMillisecond : TimeSpan.TicksPerSecond)));
     }
 
     [GeneratedRegex(@"\d+\.\d+m?s\b")]

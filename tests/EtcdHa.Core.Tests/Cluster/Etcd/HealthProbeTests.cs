@@ -67,7 +67,8 @@ public sealed class HealthProbeTests : IDisposable
         EtcdEndpointHealth first = await CheckAsync(probe, Cluster.Members[0]);
         EtcdEndpointHealth second = await CheckAsync(probe, Cluster.Members[0]);
 
-        Assert.Equal((false, "https://10.0.0.6:2379", "The SSH connection to fake was lost."), (first.Healthy, first.Endpoint, first.Error));
+        Assert.Equal(
+            (false, "https://10.0.0.6:2379", "The SSH connection to fake was lost."), (first.Healthy, first.Endpoint, first.Error));
         Assert.True(lost.IsDisposed);
         Assert.True(second.Healthy);
     }
@@ -87,7 +88,8 @@ public sealed class HealthProbeTests : IDisposable
         Assert.All(rows, row => Assert.True(row.Healthy));
         Assert.All(rows, row => Assert.Equal("admin@10.0.0.99:2222", row.From));
         Assert.Equal(Cluster.Members, rows.Select(row => row.Member));
-        Assert.Equal(Cluster.Members.Select(m => new Uri($"https://{m.Address}:2379")), client.Queried.Select(a => a.Url).OrderBy(u => u.Host));
+        Assert.Equal(
+            Cluster.Members.Select(m => new Uri($"https://{m.Address}:2379")), client.Queried.Select(a => a.Url).OrderBy(u => u.Host));
     }
 
     [Fact]
@@ -181,7 +183,10 @@ public sealed class HealthProbeTests : IDisposable
         public string? MemberId { get; init; }
 
         public async Task<EtcdEndpointHealth> CheckAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint,
+            EtcdClientCredentials credentials,
+            TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
         {
             lock (_queried)
             {
@@ -206,23 +211,33 @@ public sealed class HealthProbeTests : IDisposable
         }
 
         public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint,
+            EtcdClientCredentials credentials,
+            TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task MoveLeaderAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task ChangeMembersAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task<EtcdDataHash> HashAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task SaveSnapshotAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, Stream destination, Action<long, long>? progress = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint,
+            EtcdClientCredentials credentials,
+            Stream destination,
+            Action<long, long>? progress = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task<T> CallAsync<T>(

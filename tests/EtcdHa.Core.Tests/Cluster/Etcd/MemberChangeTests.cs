@@ -25,7 +25,8 @@ public sealed class MemberChangeTests : IAsyncDisposable
     private readonly List<string> _sent = [];
 
     private List<EtcdClusterMember> _members =
-        [.. Topology.Members.Select((m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(Topology)], [m.ClientUrl(Topology)], IsLearner: false))];
+        [.. Topology.Members.Select(
+            (m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(Topology)], [m.ClientUrl(Topology)], IsLearner: false))];
 
     [Fact]
     public async Task Fault49_A_learner_addition_whose_response_is_lost_is_not_sent_again()
@@ -72,7 +73,8 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => ChangeAsync(
             new LearnerAdded(NewUrl), EtcdQuorumAction.Add,
-            _ => throw new EtcdClusterException(EtcdError.MembershipChangeFailed, "infra0", "etcdserver: too many learner members in cluster")));
+            _ => throw new EtcdClusterException(
+                EtcdError.MembershipChangeFailed, "infra0", "etcdserver: too many learner members in cluster")));
 
         Assert.Contains("too many learner members", refused.Message, StringComparison.Ordinal);
     }
@@ -82,7 +84,8 @@ public sealed class MemberChangeTests : IAsyncDisposable
     [InlineData(10_000)]
     public async Task A_member_list_with_an_impossible_size_counts_as_unknown(int count)
     {
-        EtcdClusterMember[] lie = [.. Enumerable.Range(0, count).Select(i => new EtcdClusterMember($"{i:x}", "", [], [], IsLearner: false))];
+        EtcdClusterMember[] lie =
+            [.. Enumerable.Range(0, count).Select(i => new EtcdClusterMember($"{i:x}", "", [], [], IsLearner: false))];
         ClusterView view = await new ClusterObserver(Topology, new FakeHealth { Members = [.. lie] }, _hosts, TimeProvider.System)
             .ObserveAsync([], TestContext.Current.CancellationToken);
 
@@ -92,11 +95,15 @@ public sealed class MemberChangeTests : IAsyncDisposable
     [Fact]
     public async Task A_change_whose_precondition_no_longer_holds_is_refused()
     {
-        var quorumGuard = new QuorumGuard(Topology, _hosts, new FakeHealth { Members = _members }, new OperationSettings { StabilityPeriod = TimeSpan.Zero }, OperationLog.Silent, TimeProvider.System);
+        var quorumGuard = new QuorumGuard(
+            Topology, _hosts, new FakeHealth { Members = _members }, new OperationSettings { StabilityPeriod = TimeSpan.Zero },
+            OperationLog.Silent, TimeProvider.System);
 
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => quorumGuard.ChangeMembersAsync(
             new MemberRemoved("2"), new Disruption(EtcdQuorumAction.Remove, []), TestContext.Current.CancellationToken,
-            view => view.Find(Topology.Members[2]) is { ServingState: EtcdServingState.Serving } ? new(EtcdError.MemberAlreadyHealthy, "infra2") : null));
+            view => view.Find(Topology.Members[2]) is { ServingState: EtcdServingState.Serving }
+                ? new(EtcdError.MemberAlreadyHealthy, "infra2")
+                : null));
 
         Assert.Equal("MemberAlreadyHealthy", refused.ErrorId);
     }
@@ -118,7 +125,12 @@ public sealed class MemberChangeTests : IAsyncDisposable
                 health.Members = _members;
             }
         };
-        var settings = new OperationSettings { HealthTimeout = TimeSpan.FromMilliseconds(300), StabilityPeriod = TimeSpan.Zero, PollInterval = TimeSpan.FromMilliseconds(1) };
+        var settings = new OperationSettings
+        {
+            HealthTimeout = TimeSpan.FromMilliseconds(300),
+            StabilityPeriod = TimeSpan.Zero,
+            PollInterval = TimeSpan.FromMilliseconds(1),
+        };
         var quorumGuard = new QuorumGuard(Topology, _hosts, health, settings, OperationLog.Silent, TimeProvider.System);
         return quorumGuard.ChangeMembersAsync(change, new Disruption(step, []), TestContext.Current.CancellationToken);
     }
@@ -141,20 +153,26 @@ public sealed class MemberChangeTests : IAsyncDisposable
     public async Task Data_is_consistent_only_if_the_hashes_of_a_majority_match_at_the_same_revision()
     {
         // Each member is at a different revision. The hashes are compared at the lowest of them.
-        Assert.Equal([Consistent, Consistent, Consistent], await CompareAsync((m, revision) => new(revision == 10 ? 7 : (uint)Newest(m), 5, Newest(m))));
+        Assert.Equal(
+            [Consistent, Consistent, Consistent],
+            await CompareAsync((m, revision) => new(revision == 10 ? 7 : (uint)Newest(m), 5, Newest(m))));
         Assert.Equal([NoMajority, NoMajority, NoMajority], await CompareAsync((m, _) => new((uint)Newest(m), 5, Newest(m))));
         Assert.Equal([Consistent, Inconsistent, Consistent], await CompareAsync((m, _) => new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
 
         // Two members differ, and the third does not answer.
         Assert.Equal([NoMajority, NoMajority, Unknown], await CompareAsync(
-            (m, _) => m.Name == "infra2" ? throw new EtcdClusterException(EtcdError.EtcdHashFailed, m, "timed out") : new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
+            (m, _) => m.Name == "infra2"
+                ? throw new EtcdClusterException(EtcdError.EtcdHashFailed, m, "timed out")
+                : new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
     }
 
     [Fact]
     public async Task Members_that_never_reach_the_newest_revision_are_not_consistent()
     {
-        Assert.Equal([Consistent, Inconsistent, Consistent], await CompareAsync((m, _) => new(7, 0, m.Name == "infra1" ? 1 : 21), catchesUp: false));
-        Assert.Equal([NoMajority, NoMajority, NoMajority], await CompareAsync((m, _) => new(7, 0, m.Name == "infra0" ? 21 : 1), catchesUp: false));
+        Assert.Equal(
+            [Consistent, Inconsistent, Consistent], await CompareAsync((m, _) => new(7, 0, m.Name == "infra1" ? 1 : 21), catchesUp: false));
+        Assert.Equal(
+            [NoMajority, NoMajority, NoMajority], await CompareAsync((m, _) => new(7, 0, m.Name == "infra0" ? 21 : 1), catchesUp: false));
     }
 
     [Fact]
@@ -162,7 +180,9 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         Assert.Equal([Unknown, Unknown, Unknown], await CompareAsync((m, _) => new((uint)Newest(m), Newest(m), Newest(m))));
         int answers = 0;
-        Assert.Equal([Consistent, Consistent, Consistent], await CompareAsync((m, _) => answers++ < 6 ? new((uint)Newest(m), Newest(m), Newest(m)) : new(7, 5, Newest(m))));
+        Assert.Equal(
+            [Consistent, Consistent, Consistent],
+            await CompareAsync((m, _) => answers++ < 6 ? new((uint)Newest(m), Newest(m), Newest(m)) : new(7, 5, Newest(m))));
     }
 
     [Fact]
@@ -176,8 +196,11 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         // The second query is a linearizable read after the hashes. It makes a lagging member catch up.
         var health = new FakeHealth();
-        health.Hash = (m, revision) => catchesUp && health.QueryCount > 1 ? hash(m, revision) with { LatestRevision = 12 } : hash(m, revision);
-        ClusterView view = await new ClusterObserver(Topology, health, _hosts, TimeProvider.System).ObserveAsync([], TestContext.Current.CancellationToken);
+        health.Hash = (m, revision) => catchesUp && health.QueryCount > 1
+            ? hash(m, revision) with { LatestRevision = 12 }
+            : hash(m, revision);
+        ClusterView view = await new ClusterObserver(Topology, health, _hosts, TimeProvider.System)
+            .ObserveAsync([], TestContext.Current.CancellationToken);
         return (await DataComparison.CompareAsync(health, view, TestContext.Current.CancellationToken)).Select(row => row.State);
     }
 }

@@ -40,10 +40,16 @@ public sealed class MetricsPageTests
         EtcdTopology topology = Make.Topology();
 
         EtcdMeasurement[] rows = [.. ClusterMeasurement.Rows(
-            topology, topology.Members[0], new MetricsPage(text, Started.AddHours(1)), new Dictionary<string, string> { ["1f"] = "infra1" })];
+            topology, topology.Members[0], new MetricsPage(text, Started.AddHours(1)),
+            new Dictionary<string, string> { ["1f"] = "infra1" })];
 
         Assert.Equal(
-            [(EtcdMetric.PeerRoundTrip, 0.2, false), (EtcdMetric.LeaderChanges, 10, false), (EtcdMetric.ProposalsFailed, 0.75, true), (EtcdMetric.DatabaseSize, 95.93, false)],
+            [
+                (EtcdMetric.PeerRoundTrip, 0.2, false),
+                (EtcdMetric.LeaderChanges, 10, false),
+                (EtcdMetric.ProposalsFailed, 0.75, true),
+                (EtcdMetric.DatabaseSize, 95.93, false),
+            ],
             rows.Select(r => (r.Metric, Math.Round(r.Value, 2), r.Passed)));
         Assert.Equal("infra1", rows[0].Peer);
     }

@@ -22,7 +22,9 @@ internal sealed class TestCa : IDisposable
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         DateTimeOffset start = DateTimeOffset.UtcNow.AddYears(-4);
         DateTimeOffset end = DateTimeOffset.UtcNow.AddYears(4);
-        using X509Certificate2? signed = signer is null ? null : request.Create(signer._certificate, start, end, RandomNumberGenerator.GetBytes(8));
+        using X509Certificate2? signed = signer is null
+            ? null
+            : request.Create(signer._certificate, start, end, RandomNumberGenerator.GetBytes(8));
         _certificate = signed?.CopyWithPrivateKey(key) ?? request.CreateSelfSigned(start.AddYears(-1), end.AddYears(1));
     }
 

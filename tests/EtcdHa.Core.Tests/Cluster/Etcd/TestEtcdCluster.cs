@@ -46,7 +46,9 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     public static string? EtcdPath { get; } = Find("etcd", Environment.GetEnvironmentVariable("ETCDHA_TEST_ETCD"));
 
     /// <summary>An etcd that has the flags for the TLS version. The lab sets the variable.</summary>
-    public static string? NewestEtcdPath { get; } = Environment.GetEnvironmentVariable("ETCDHA_TEST_NEWEST_ETCD") is { Length: > 0 } path ? path : null;
+    public static string? NewestEtcdPath { get; } = Environment.GetEnvironmentVariable("ETCDHA_TEST_NEWEST_ETCD") is { Length: > 0 } path
+        ? path
+        : null;
 
     public static string? EtcdctlPath { get; } = Find("etcdctl", Path.Join(Path.GetDirectoryName(EtcdPath), "etcdctl"));
 
@@ -55,13 +57,15 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     /// which bootstraps its own cluster. The learner joins after the others. Of the test hosts, only the given one sees the processes.
     /// </summary>
     public static async Task<TestEtcdCluster> StartAsync(
-        TestCa ca, int size = 3, long? quotaBytes = null, DateTimeOffset? serverNotAfter = null, int? strayMember = null, int? learner = null,
+        TestCa ca, int size = 3, long? quotaBytes = null, DateTimeOffset? serverNotAfter = null,
+        int? strayMember = null, int? learner = null,
         TestHost? host = null, string? tlsVersion = null)
     {
         Tier.RequireIntegration();
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The test cluster needs all of 127.0.0.0/8, which only Linux has.");
         Assert.SkipWhen(EtcdPath is null, "No etcd found: put it on PATH or name it in ETCDHA_TEST_ETCD.");
-        Assert.SkipWhen(tlsVersion is not null && NewestEtcdPath is null, "Set ETCDHA_TEST_NEWEST_ETCD to the path of etcd 3.5.8 or later.");
+        Assert.SkipWhen(
+            tlsVersion is not null && NewestEtcdPath is null, "Set ETCDHA_TEST_NEWEST_ETCD to the path of etcd 3.5.8 or later.");
         var cluster = new TestEtcdCluster(ca, size, host) { _tlsVersion = tlsVersion };
         try
         {
@@ -74,7 +78,8 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
             if (learner is { } joins)
             {
                 await cluster.WaitAsync(rows => initialMembers.All(i => rows[i].Healthy));
-                await cluster.EtcdctlAsync("member", "add", $"infra{joins}", "--learner", $"--peer-urls=https://{cluster.Addresses[joins]}:2380");
+                await cluster.EtcdctlAsync(
+                    "member", "add", $"infra{joins}", "--learner", $"--peer-urls=https://{cluster.Addresses[joins]}:2380");
                 cluster.StartMember(joins, quotaBytes, serverNotAfter, [.. initialMembers, joins], "existing");
             }
 
@@ -93,7 +98,8 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     }
 
     public async Task<EtcdEndpointHealth[]> CheckAllAsync(EtcdClientCredentials credentials, TimeSpan? timeout = null) =>
-        await Task.WhenAll(Endpoints.Select(endpoint => new EtcdHealthClient().CheckAsync(endpoint, credentials, timeout ?? HangGuard.Limit)));
+        await Task.WhenAll(
+            Endpoints.Select(endpoint => new EtcdHealthClient().CheckAsync(endpoint, credentials, timeout ?? HangGuard.Limit)));
 
     /// <summary>Polls the health until the condition holds, and returns those rows.</summary>
     public async Task<EtcdEndpointHealth[]> WaitAsync(Func<EtcdEndpointHealth[], bool> desired)
@@ -175,11 +181,13 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
         string[] command =
         [
             .. _host?.Namespaces.EnterPidNamespace ?? [],
-            "/bin/sh", "-c", $"sleep {LongestLife.TotalSeconds:0} && kill -KILL $$ & exec \"$@\" >'{log}' 2>&1", "sh", (_tlsVersion is null ? EtcdPath : NewestEtcdPath)!,
+            "/bin/sh", "-c", $"sleep {LongestLife.TotalSeconds:0} && kill -KILL $$ & exec \"$@\" >'{log}' 2>&1", "sh",
+            (_tlsVersion is null ? EtcdPath : NewestEtcdPath)!,
             $"--name=infra{i}", $"--data-dir={DataDirectory(i)}",
             $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
             $"--listen-peer-urls={peers}", $"--initial-advertise-peer-urls={peers}",
-            $"--initial-cluster={string.Join(',', members.Select(n => $"infra{n}=https://{Addresses[n]}:2380"))}", $"--initial-cluster-state={state}",
+            $"--initial-cluster={string.Join(',', members.Select(n => $"infra{n}=https://{Addresses[n]}:2380"))}",
+            $"--initial-cluster-state={state}",
             "--client-cert-auth=true", $"--trusted-ca-file={_caPath}",
             $"--cert-file={Write($"server{i}.crt", server.certificate)}", $"--key-file={Write($"server{i}.key", server.key)}",
             "--peer-client-cert-auth=true", $"--peer-trusted-ca-file={_caPath}",

@@ -83,7 +83,8 @@ public sealed class TlsFailureTests : IDisposable
             {
                 await using TlsRecordStream records = await RecordRefusalAsync(endpoint, client);
 
-                Assert.Equal(version == "TLS1.2" ? (true, false) : (false, true), (records.Alert is not null, records.EndsWithEncryptedAlert));
+                Assert.Equal(
+                    version == "TLS1.2" ? (true, false) : (false, true), (records.Alert is not null, records.EndsWithEncryptedAlert));
                 Assert.Equal(TlsFailure.CertificateRefused, Classify(records));
             }
         }

@@ -42,7 +42,8 @@ public sealed class ClusterObserverTests
 
         ClusterView view = await new ClusterObserver(_topology, health, null, TimeProvider.System).ObserveAsync([], token);
 
-        EtcdQuorumDecision decision = QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, _topology.Members[1]), view, TimeSpan.Zero);
+        EtcdQuorumDecision decision =
+            QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, _topology.Members[1]), view, TimeSpan.Zero);
         Assert.Equal((2, 1, 2), (view.Quorum.Serving, decision.Remaining, decision.Quorum));
         return view.Quorum.Members[2];
     }

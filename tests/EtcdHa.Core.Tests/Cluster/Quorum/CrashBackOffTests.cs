@@ -22,7 +22,8 @@ public sealed class CrashBackOffTests
     [InlineData(Current, "running", false)]
     [InlineData(Current, "stopped", false)]
     [InlineData(Current, "forces a new cluster", false)]
-    public async Task The_kubelet_is_restarted_only_if_etcd_is_in_CrashLoopBackOff_and_is_safe_to_start(string journal, string state, bool isRestarted)
+    public async Task The_kubelet_is_restarted_only_if_etcd_is_in_CrashLoopBackOff_and_is_safe_to_start(
+        string journal, string state, bool isRestarted)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
         await using ClusterHosts hosts = cluster.Connections();
@@ -33,13 +34,16 @@ public sealed class CrashBackOffTests
         string manifest = EtcdManifest.Write(cluster.Topology, cluster.Member);
         cluster.Host.Write(
             state == "stopped" ? MemberSteps.StoppedManifestPath : MemberSteps.ManifestPath,
-            state == "forces a new cluster" ? manifest.Replace("    - etcd\n", "    - etcd\n    - --force-new-cluster\n", StringComparison.Ordinal) : manifest);
+            state == "forces a new cluster"
+                ? manifest.Replace("    - etcd\n", "    - etcd\n    - --force-new-cluster\n", StringComparison.Ordinal)
+                : manifest);
         if (state == "running")
         {
             cluster.StartEtcd(cluster.Member.Name);
         }
 
-        await new CrashBackOff(cluster.Topology, hosts, OperationLog.Silent, TimeProvider.System).ClearAsync(cluster.Member, TestContext.Current.CancellationToken);
+        await new CrashBackOff(cluster.Topology, hosts, OperationLog.Silent, TimeProvider.System)
+            .ClearAsync(cluster.Member, TestContext.Current.CancellationToken);
 
         Assert.Equal(isRestarted ? [$"restart -- {MemberSteps.KubeletUnit}"] : [], cluster.Host.SystemctlCalls);
     }

@@ -12,7 +12,8 @@ namespace EtcdHa.Core.Tests.Cluster.Quorum;
 [Integration]
 public sealed class MemberStartTests
 {
-    private static readonly OperationSettings Settings = new() { StabilityPeriod = TimeSpan.Zero, PollInterval = TimeSpan.FromMilliseconds(50) };
+    private static readonly OperationSettings Settings =
+        new() { StabilityPeriod = TimeSpan.Zero, PollInterval = TimeSpan.FromMilliseconds(50) };
 
     private readonly List<string> _warnings = [];
 
@@ -32,7 +33,8 @@ public sealed class MemberStartTests
         await MemberStop.StopAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token);
 
         Assert.Empty(Directory.GetFiles(cluster.Host[EtcdTopology.DefaultManifestDirectory]));
-        Assert.Equal("MemberStopped", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
+        Assert.Equal(
+            "MemberStopped", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
 
         Task start = MemberStop.StartAsync(quorumGuard, session, cluster.Member, Token);
         await HangGuard.UntilAsync(() => start.IsCompleted || File.Exists(cluster.Host[MemberSteps.ManifestPath]));
@@ -50,13 +52,16 @@ public sealed class MemberStartTests
         QuorumGuard quorumGuard = Guard(cluster, health, Settings with { HealthTimeout = TimeSpan.FromMilliseconds(1) });
         HostSession session = await cluster.Hosts.OpenAsync(cluster.Member, Token);
 
-        Assert.Equal("MemberRestartTimeout", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
+        Assert.Equal(
+            "MemberRestartTimeout",
+            await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
     }
 
     [Theory]
     [InlineData(false, "QuorumAtRisk", 0)]
     [InlineData(true, null, 1)]
-    public async Task With_a_failed_member_AllowQuorumLoss_turns_the_refusal_of_a_restart_into_a_warning(bool isAllowed, string? expected, int warnings)
+    public async Task With_a_failed_member_AllowQuorumLoss_turns_the_refusal_of_a_restart_into_a_warning(
+        bool isAllowed, string? expected, int warnings)
     {
         await using TestCluster cluster = await InstalledAsync();
         cluster.StartEtcd("infra0");
@@ -65,7 +70,8 @@ public sealed class MemberStartTests
         HostEtcd before = await quorumGuard.ObserveHostAsync(cluster.Member, Token);
         FileStep manifest = MemberSteps.Manifest(before.Manifest!);
 
-        Task restart = quorumGuard.BeginDisruptionAsync(new(cluster.Member, before, new(manifest, manifest.Path, null, EtcdChange.Restarted, "")), Token);
+        Task restart = quorumGuard.BeginDisruptionAsync(
+            new(cluster.Member, before, new(manifest, manifest.Path, null, EtcdChange.Restarted, "")), Token);
 
         Assert.Equal(expected, await ErrorOfAsync(restart));
         Assert.Equal(warnings, _warnings.Count(warning => warning.Contains("-AllowQuorumLoss", StringComparison.Ordinal)));

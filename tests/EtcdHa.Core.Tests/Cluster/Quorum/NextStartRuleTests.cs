@@ -68,7 +68,8 @@ public sealed class NextStartRuleTests
     [Fact]
     public void All_path_flags_are_translated_to_host_paths()
     {
-        ObservedPod pod = ObservedPod.Read(Pod(Command + ", --wal-dir=/data/log, --cert-file=/config/../config/a.crt, --key-file=/database/a.key]"))!;
+        ObservedPod pod = ObservedPod.Read(
+            Pod(Command + ", --wal-dir=/data/log, --cert-file=/config/../config/a.crt, --key-file=/database/a.key]"))!;
         Assert.Equal(["/var/lib/etcd", "/var/lib/etcd/log", "/etc/etcd/a.crt", "/database/a.key"], pod.Flags.Select(f => f.Value));
     }
 
@@ -77,7 +78,8 @@ public sealed class NextStartRuleTests
     [InlineData("/etc/fstab", "/dev/sdb\t/var/lib/etcd/member/wal ext4 defaults\n", false, NotMounted)]
     [InlineData("/etc/fstab", "/dev/sdb /var/lib/etcd ext4 noauto\n", false, NotMounted)]
     [InlineData("/etc/fstab", "/dev/sdb /var/lib/etcd ext4 noauto\n", true, null)]
-    [InlineData("/etc/fstab", "#/dev/sdb /var/lib/etcd ext4 defaults\n/dev/sdc /var/lib/et ext4 defaults\n\n/dev/sdd none swap sw\n", false, null)]
+    [InlineData(
+        "/etc/fstab", "#/dev/sdb /var/lib/etcd ext4 defaults\n/dev/sdc /var/lib/et ext4 defaults\n\n/dev/sdd none swap sw\n", false, null)]
     [InlineData("/etc/fstab", "/dev/sda / ext4 defaults\n/dev/sdb /var/lib ext4 defaults\n", false, null)]
     [InlineData("/etc/systemd/system/var-lib-etcd.mount", "[Mount]\nWhat=/dev/sdb\nWhere=/var/lib/etcd\n", false, NotMounted)]
     public async Task A_configured_file_system_must_be_mounted(string file, string text, bool hasLog, string? expected)
@@ -100,7 +102,8 @@ public sealed class NextStartRuleTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/node.conf", "");
         host.Write("/etc/default/kubelet", "ARGS='--kubeconfig=/etc/node.conf'\n");
-        File.AppendAllText(Path.Combine(host.Root, "unit"), $"ExecStart={{ argv[]=/usr/bin/kubelet {arguments} ; pid=0 }}\n{environment}\n");
+        File.AppendAllText(
+            Path.Combine(host.Root, "unit"), $"ExecStart={{ argv[]=/usr/bin/kubelet {arguments} ; pid=0 }}\n{environment}\n");
 
         Assert.Equal((expected, expected), await JudgeAsync(host));
     }
@@ -119,6 +122,7 @@ public sealed class NextStartRuleTests
     {
         EtcdMember member = Topology.Members[0];
         HostEtcd found = await host.Session.QueryAsync(HostEtcd.Query(Topology, member), TestContext.Current.CancellationToken);
-        return (NextStartRule.Refusal("h", Topology, member, found)?.ErrorId, NextStartRule.WithNewManifest("h", Topology, member, found)?.ErrorId);
+        return (NextStartRule.Refusal("h", Topology, member, found)?.ErrorId,
+            NextStartRule.WithNewManifest("h", Topology, member, found)?.ErrorId);
     }
 }

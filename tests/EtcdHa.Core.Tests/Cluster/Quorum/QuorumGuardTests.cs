@@ -34,11 +34,12 @@ public sealed class QuorumGuardTests
         await using ClusterHosts hosts = cluster.Connections();
         var health = new FakeHealth();
 
-        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => DisruptAsync(Guard(cluster, hosts, health), cluster.Member, () =>
-        {
-            health.Members = [Entry("0", "infra0", cluster.Member.PeerUrl(cluster.Topology))];
-            return Task.CompletedTask;
-        }));
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
+            () => DisruptAsync(Guard(cluster, hosts, health), cluster.Member, () =>
+            {
+                health.Members = [Entry("0", "infra0", cluster.Member.PeerUrl(cluster.Topology))];
+                return Task.CompletedTask;
+            }));
 
         Assert.Equal("MemberListChanged", error.ErrorId);
     }
@@ -52,11 +53,15 @@ public sealed class QuorumGuardTests
         var health = new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" || cluster.Host.Read(CaPath) == "damaged" };
         HostSession session = await hosts.OpenAsync(cluster.Member, Token);
         var observer = new QuorumGuardHook(Guard(cluster, hosts, health), session, TestHost.FirstMember(cluster.Topology));
-        var step = new FileStep(CaPath, "right"u8.ToArray(), HostStep.RootOwner, MemberSteps.FileMode, "/etc/kubernetes/pki") { Effect = StepEffect.ReplacesCa };
+        var step = new FileStep(CaPath, "right"u8.ToArray(), HostStep.RootOwner, MemberSteps.FileMode, "/etc/kubernetes/pki")
+        {
+            Effect = StepEffect.ReplacesCa,
+        };
         HostState state = await session.ObserveAsync([step], Token);
 
         EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(
-            () => FilePlacement.PlaceAsync(session, StepComparer.Compare([step], state), state, new StepTools(OperationLog.Silent, observer), Token));
+            () => FilePlacement.PlaceAsync(
+                session, StepComparer.Compare([step], state), state, new StepTools(OperationLog.Silent, observer), Token));
 
         Assert.Equal(("MemberRestartTimeout", "right"), (error.ErrorId, cluster.Host.Read(CaPath)));
     }
@@ -87,7 +92,8 @@ public sealed class QuorumGuardTests
         OperationSettings settings = new() { StabilityPeriod = TimeSpan.FromMilliseconds(200) };
         QuorumGuard quorumGuard = new(cluster.Topology, hosts, health, settings, OperationLog.Silent, TimeProvider.System);
 
-        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), KubeletRestart), Token);
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(
+            new(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), KubeletRestart), Token);
 
         Assert.Equal(isSteady, passage.View!.StableFor >= settings.StabilityPeriod);
     }
@@ -98,13 +104,18 @@ public sealed class QuorumGuardTests
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
         string desired = cluster.Host.Read(MemberSteps.ManifestPath);
-        cluster.Host.Write(MemberSteps.ManifestPath, "# ours\n" + desired.Replace("hostNetwork: true", "hostNetwork: true # as ever", StringComparison.Ordinal), "600");
+        cluster.Host.Write(
+            MemberSteps.ManifestPath,
+            "# ours\n" + desired.Replace("hostNetwork: true", "hostNetwork: true # as ever", StringComparison.Ordinal),
+            "600");
         HostSession session = await hosts.OpenAsync(cluster.Member, Token);
-        var observer = new QuorumGuardHook(Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }), session, TestHost.FirstMember(cluster.Topology));
+        var observer = new QuorumGuardHook(
+            Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }), session, TestHost.FirstMember(cluster.Topology));
         IReadOnlyList<HostStep> steps = MemberSteps.StaticPod(cluster.Topology, cluster.Member, desired, new(default));
         HostState state = await session.ObserveAsync(steps, Token);
 
-        await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(OperationLog.Silent, observer), Token);
+        await FilePlacement.PlaceAsync(
+            session, StepComparer.Compare(steps, state), state, new StepTools(OperationLog.Silent, observer), Token);
 
         Assert.Equal(desired, cluster.Host.Read(MemberSteps.ManifestPath));
     }
@@ -115,11 +126,16 @@ public sealed class QuorumGuardTests
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
         bool isBack = true;
-        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra1", IsHealthy = (_, m) => isBack || m.Name != "infra0" });
+        QuorumGuard quorumGuard =
+            Guard(cluster, hosts, new FakeHealth { Leader = "infra1", IsHealthy = (_, m) => isBack || m.Name != "infra0" });
         HostEtcd before = await quorumGuard.ObserveHostAsync(cluster.Member, Token);
-        var manifest = new FileStep(MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(before.Manifest!), HostStep.RootOwner, MemberSteps.PrivateFileMode, "/etc/kubernetes")
+        var manifest = new FileStep(
+            MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(before.Manifest!), HostStep.RootOwner,
+            MemberSteps.PrivateFileMode, "/etc/kubernetes")
         { Effect = StepEffect.RestartsEtcd };
-        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(cluster.Member, before, new StepChange(manifest, manifest.Path, null, EtcdChange.Restarted, "requested")), Token);
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(
+            new DisruptionPermit(cluster.Member, before, new StepChange(manifest, manifest.Path, null, EtcdChange.Restarted, "requested")),
+            Token);
         cluster.StartEtcd("infra0");
         isBack = false;
 
@@ -135,23 +151,35 @@ public sealed class QuorumGuardTests
     [InlineData("3.5.32-0", "detected custom v2 content in WAL records", "3.5.32-0")]
     [InlineData("3.5.16-0", "detected custom v2 content in WAL records", "3.5.33-0")]
     [InlineData("3.5.32-0", "detected custom v2 content in WAL records", null, "v2-deprecation=write-only-skip-check")]
-    public async Task Custom_v2_store_content_blocks_the_upgrade_of_a_member_unless_the_check_is_skipped(string now, string toolError, string? tool, params string[] arguments)
+    public async Task Custom_v2_store_content_blocks_the_upgrade_of_a_member_unless_the_check_is_skipped(
+        string now, string toolError, string? tool, params string[] arguments)
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
         EtcdTopology topology = cluster.Topology with { KubernetesVersion = "v1.34.10", ImageTag = now };
         string old = EtcdManifest.Write(topology, cluster.Member);
         string desired = EtcdManifest.Write(
-            topology with { ImageTag = now == "3.5.16-0" ? "3.5.33-0" : "3.6.14-0", ExtraArgs = [.. arguments.Select(a => new EtcdNameValue(a))] }, cluster.Member);
+            topology with
+            {
+                ImageTag = now == "3.5.16-0" ? "3.5.33-0" : "3.6.14-0",
+                ExtraArgs = [.. arguments.Select(a => new EtcdNameValue(a))],
+            },
+            cluster.Member);
         cluster.Host.Write(MemberSteps.ManifestPath, old, "600");
         cluster.Host.Write(MemberSteps.StoppedManifestPath, "stale", "600");
         string seen = cluster.Host.Root + "/seen";
-        cluster.Host.Install("podman", $"echo \"$@\" >> {seen}; case $* in *--help) ;; *) ls /etc/kubernetes >> {seen}; echo 'Error: {toolError}' >&2; exit 1 ;; esac");
+        cluster.Host.Install(
+            "podman",
+            $"echo \"$@\" >> {seen}; case $* in *--help) ;; *) ls /etc/kubernetes >> {seen}; "
+                + $"echo 'Error: {toolError}' >&2; exit 1 ;; esac");
         QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }, checksV2Store: true);
-        var step = new FileStep(MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(desired), HostStep.RootOwner, MemberSteps.PrivateFileMode, "/etc/kubernetes")
+        var step = new FileStep(
+            MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(desired), HostStep.RootOwner,
+            MemberSteps.PrivateFileMode, "/etc/kubernetes")
         { Effect = StepEffect.RestartsEtcd };
         var change = new StepChange(step, step.Path, null, EtcdChange.Updated, "content differs") { Difference = StepDifference.Content };
-        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), change), Token);
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(
+            new DisruptionPermit(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), change), Token);
 
         if (tool is null)
         {
@@ -316,10 +344,13 @@ public sealed class QuorumGuardTests
 
         Assert.Equal(EtcdServingState.Unknown, view.Find(cluster.Member)?.ServingState);
         Assert.Equal((1, 2), Arithmetic(cluster, view));
-        Assert.Equal(EtcdQuorumVerdict.Wait, QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, cluster.Member), view, TimeSpan.Zero).Verdict);
+        Assert.Equal(
+            EtcdQuorumVerdict.Wait,
+            QuorumRule.Decide(new Disruption(EtcdQuorumAction.Restart, cluster.Member), view, TimeSpan.Zero).Verdict);
     }
 
-    private static EtcdClusterMember Entry(string id, string name, string peerUrl) => new(id, name, [peerUrl], ["https://10.0.0.99:2379"], IsLearner: false);
+    private static EtcdClusterMember Entry(string id, string name, string peerUrl)
+        => new(id, name, [peerUrl], ["https://10.0.0.99:2379"], IsLearner: false);
 
     [Fact]
     public async Task Fault77_A_defragmentation_that_would_take_too_long_is_refused_and_later_members_are_skipped()
@@ -343,13 +374,15 @@ public sealed class QuorumGuardTests
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
 
-        (List<string> done, Dictionary<string, string> failed) = await DefragmentAsync(cluster, hosts, new FakeHealth { DbSize = 1L << 60 });
+        (List<string> done, Dictionary<string, string> failed) =
+            await DefragmentAsync(cluster, hosts, new FakeHealth { DbSize = 1L << 60 });
 
         Assert.Empty(done);
         Assert.Equal("DefragmentationDiskSpaceInsufficient", failed["infra1"]);
     }
 
-    private async Task<(List<string> Done, Dictionary<string, string> Failed)> DefragmentAsync(TestCluster cluster, ClusterHosts hosts, FakeHealth health)
+    private async Task<(List<string> Done, Dictionary<string, string> Failed)> DefragmentAsync(
+        TestCluster cluster, ClusterHosts hosts, FakeHealth health)
     {
         foreach (EtcdMember member in cluster.Topology.Members)
         {
@@ -359,7 +392,11 @@ public sealed class QuorumGuardTests
         var settings = new DefragmentationPolicy { Pause = TimeSpan.Zero, MaxUnresponsiveTime = TimeSpan.FromMilliseconds(50) };
         List<string> done = [];
         Dictionary<string, string> failed = [];
-        var events = new RunEvents { HostFailed = (member, error) => failed[member.Name] = ((EtcdHaException)error).ErrorId, Detail = row => done.Add(((EtcdDefragmentation)row).Member.Name) };
+        var events = new RunEvents
+        {
+            HostFailed = (member, error) => failed[member.Name] = ((EtcdHaException)error).ErrorId,
+            Detail = row => done.Add(((EtcdDefragmentation)row).Member.Name),
+        };
         await new Defragmentation(cluster.Context(hosts, health).With(events), Guard(cluster, hosts, health), settings)
             .RunAsync(cluster.Topology.Members, Token);
         return (done, failed);
@@ -386,7 +423,8 @@ public sealed class QuorumGuardTests
     }
 
     private QuorumGuard Guard(
-        TestCluster cluster, ClusterHosts hosts, IEtcdClusterClient health, TimeSpan steady = default, bool checksV2Store = false, TimeProvider? clock = null,
+        TestCluster cluster, ClusterHosts hosts, IEtcdClusterClient health, TimeSpan steady = default,
+        bool checksV2Store = false, TimeProvider? clock = null,
         TimeSpan? healthTimeout = null)
     {
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
@@ -398,15 +436,18 @@ public sealed class QuorumGuardTests
             PollInterval = TimeSpan.FromMilliseconds(50),
             ChecksV2Store = checksV2Store,
         };
-        return new QuorumGuard(cluster.Topology, hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), clock ?? TimeProvider.System);
+        return new QuorumGuard(
+            cluster.Topology, hosts, health, settings, new OperationLog(_ => { }, _warnings.Add), clock ?? TimeProvider.System);
     }
 
     private static Task RollAsync(QuorumGuard quorumGuard, TestCluster cluster, Func<EtcdMember, Task> disrupt) => quorumGuard.RollAsync(
-        cluster.Topology.Members, (member, _) => disrupt(member), (member, error) => Assert.Fail($"{member}: {error}"), (_, _) => Assert.Fail("skipped"), Token);
+        cluster.Topology.Members, (member, _) => disrupt(member), (member, error) => Assert.Fail($"{member}: {error}"),
+        (_, _) => Assert.Fail("skipped"), Token);
 
     private static async Task DisruptAsync(QuorumGuard quorumGuard, EtcdMember member, Func<Task> work)
     {
-        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, await quorumGuard.ObserveHostAsync(member, Token), KubeletRestart), Token);
+        DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(
+            new DisruptionPermit(member, await quorumGuard.ObserveHostAsync(member, Token), KubeletRestart), Token);
         await work();
         await quorumGuard.Recovery.WaitAsync(passage, Token);
     }

@@ -78,7 +78,9 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = WithLearners(members) with
         {
-            Hosts = hosts.Index().Where(h => h.Item != '?').ToDictionary(h => $"infra{h.Index}", h => HealthyHost with { Manifest = h.Item == '+' ? "" : null }),
+            Hosts = hosts.Index()
+                .Where(h => h.Item != '?')
+                .ToDictionary(h => $"infra{h.Index}", h => HealthyHost with { Manifest = h.Item == '+' ? "" : null }),
         };
 
         Assert.Equal((isNothingRunning, tooFewRun), (Decide(view, Restart).Reason == ClusterNotRunning, view.TooFewRun));
@@ -91,11 +93,13 @@ public sealed partial class QuorumRuleTests
         HostEtcd running = HostWith("");
         ClusterView five = View("SSSSS") with
         {
-            Hosts = new Dictionary<string, HostEtcd> { ["infra0"] = HealthyHost, ["infra1"] = HealthyHost with { IsKubeletRunning = false } },
+            Hosts =
+                new Dictionary<string, HostEtcd> { ["infra0"] = HealthyHost, ["infra1"] = HealthyHost with { IsKubeletRunning = false } },
         };
 
         Assert.Equal(EnoughHealthyMembers, Decide(view, Remove).Reason);
-        Assert.Equal(EnoughHealthyMembers, QuorumRule.Decide(new(Restart, view.Quorum.Topology.Members[0]) { NeedsKubelet = false }, view).Reason);
+        Assert.Equal(
+            EnoughHealthyMembers, QuorumRule.Decide(new(Restart, view.Quorum.Topology.Members[0]) { NeedsKubelet = false }, view).Reason);
         Assert.Equal(EnoughHealthyMembers, Decide(On(view, running with { All = running.Own }), Restart).Reason);
         Assert.Equal(KubeletDown, QuorumRule.Decide(new(Stop, [.. five.Quorum.Topology.Members.Take(2)]), five).Reason);
     }
@@ -112,7 +116,9 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = View(members) with { IsCorrupt = true };
 
-        Assert.Equal(expected, QuorumRule.Decide(new(step, [.. view.Quorum.Topology.Members.Take(touched)]) { DivergentMembers = [differs] }, view).Reason);
+        Assert.Equal(
+            expected,
+            QuorumRule.Decide(new(step, [.. view.Quorum.Topology.Members.Take(touched)]) { DivergentMembers = [differs] }, view).Reason);
     }
 
     [Theory]
@@ -144,7 +150,8 @@ public sealed partial class QuorumRuleTests
     public void A_view_summarizes_its_members()
     {
         string[] versions = ["3.5.0", "3.6.0", "3.7.0"];
-        ClusterView view = Change(View("NSS"), (m, i) => m with { IsLeader = i == 2, Health = Health() with { Version = versions[i], Alarms = ["NOSPACE"] } });
+        ClusterView view = Change(
+            View("NSS"), (m, i) => m with { IsLeader = i == 2, Health = Health() with { Version = versions[i], Alarms = ["NOSPACE"] } });
         IReadOnlyList<EtcdMember> members = view.Quorum.Topology.Members;
 
         Assert.Same(members[2], view.Endpoint);
@@ -181,7 +188,8 @@ public sealed partial class QuorumRuleTests
     public void A_downgrade_is_not_refused_while_the_storage_version_of_a_running_member_is_unknown()
     {
         ClusterView view = Change(
-            View("NSS"), (m, i) => m with { Health = i == 0 ? null : Health() with { Version = "3.6.11", StorageVersion = i == 1 ? "3.6.0" : null } });
+            View("NSS"),
+            (m, i) => m with { Health = i == 0 ? null : Health() with { Version = "3.6.11", StorageVersion = i == 1 ? "3.6.0" : null } });
         EtcdTopology topology = view.Quorum.Topology with { ImageTag = "3.5.32-0" };
 
         Assert.Null(RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), HealthyHost, view));

@@ -65,14 +65,17 @@ public sealed partial class QuorumRuleTests
     [InlineData("node", Add, 1, false)]
     [InlineData("forced", Add, 1, true)]
     [InlineData("", Restart, 0, false)]
-    public void A_danger_on_the_first_host_refuses_the_actions_that_it_affects(string dangers, EtcdQuorumAction step, int target, bool isRefused)
+    public void A_danger_on_the_first_host_refuses_the_actions_that_it_affects(
+        string dangers, EtcdQuorumAction step, int target, bool isRefused)
     {
         ClusterView view = On(View("SSS"), HostWith(dangers));
 
         EtcdQuorumDecision decision = NextStartRule.Apply(QuorumRule.Decide(new(step, view.Quorum.Topology.Members[target]), view), view);
 
         Assert.Equal(
-            isRefused ? (EtcdQuorumVerdict.Deny, EtcdQuorumReason.UnsafeNextStart) : (EtcdQuorumVerdict.Allow, EtcdQuorumReason.EnoughHealthyMembers),
+            isRefused
+                ? (EtcdQuorumVerdict.Deny, EtcdQuorumReason.UnsafeNextStart)
+                : (EtcdQuorumVerdict.Allow, EtcdQuorumReason.EnoughHealthyMembers),
             (decision.Verdict, decision.Reason));
     }
 
@@ -129,31 +132,40 @@ public sealed partial class QuorumRuleTests
     {
         const string WithFile = "--name=infra0>--config-file=/etcd.yaml";
         HostEtcd host = HostWith("");
-        ILookup<string, string> lines = EtcdCommandLine.Flags(host.Own[0].Arguments).ToLookup(_ => "/etcd.yaml", f => $"{f.Name}: {f.Value}");
+        ILookup<string, string> lines =
+            EtcdCommandLine.Flags(host.Own[0].Arguments).ToLookup(_ => "/etcd.yaml", f => $"{f.Name}: {f.Value}");
 
         Assert.Equal("", Changes(host with { Volumes = new([], [], lines) }, WithFile, WithPeerUrls(View("SSS"))));
     }
 
     private static string Changes(HostEtcd host, string then, ClusterView? view) => string.Join(
-        ' ', IdentityRule.Changes(View("SSS").Quorum.Topology.Members[0], Manifest(then), host, view).Select(change => change.Split(' ')[0]));
+        ' ',
+        IdentityRule.Changes(View("SSS").Quorum.Topology.Members[0], Manifest(then), host, view).Select(change => change.Split(' ')[0]));
 
     private static string Manifest(string replacements)
     {
         EtcdTopology topology = View("SSS").Quorum.Topology;
         return replacements.Split(';', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('>'))
-            .Aggregate(EtcdManifest.Write(topology, topology.Members[0]), (text, pair) => text.Replace(pair[0], pair[1], StringComparison.Ordinal));
+            .Aggregate(
+                EtcdManifest.Write(topology, topology.Members[0]),
+                (text, pair) => text.Replace(pair[0], pair[1], StringComparison.Ordinal));
     }
 
-    private static ClusterView WithPeerUrls(ClusterView view) => Change(view, (m, _) => m with { PeerUrls = [m.Member!.PeerUrl(view.Quorum.Topology)] });
+    private static ClusterView WithPeerUrls(ClusterView view)
+        => Change(view, (m, _) => m with { PeerUrls = [m.Member!.PeerUrl(view.Quorum.Topology)] });
 
     private static HostEtcd HostWith(string dangers)
     {
         string[] words = dangers.Split(' ');
         string directory = words.Contains("elsewhere") ? "/var/lib/etcd/other" : words.Contains("variable") ? "$(DATA)" : "/var/lib/etcd";
-        string flags = (words.Contains("wal") ? "\n    - --wal-dir=/wal" : "") + (words.Contains("forced") ? "\n    - --force-new-cluster" : "");
+        string flags = (words.Contains("wal") ? "\n    - --wal-dir=/wal" : "")
+            + (words.Contains("forced") ? "\n    - --force-new-cluster" : "");
         string manifest = Manifest($"--data-dir=/var/lib/etcd>--data-dir={directory}{flags}");
         IReadOnlyList<string> command = ManifestDifference.CommandOf(manifest)!;
-        EtcdProcess etcd = new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], [])) { HoldsOtherData = words.Contains("replaced") };
+        EtcdProcess etcd = new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], []))
+        {
+            HoldsOtherData = words.Contains("replaced"),
+        };
         return HealthyHost with
         {
             Own = [etcd],
@@ -161,7 +173,11 @@ public sealed partial class QuorumRuleTests
             Stopped = words.Contains("stopped") ? manifest : null,
             Kubeconfig = words.Contains("node") ? "/etc/kubernetes/kubelet.conf" : null,
             MissingMount = words.Contains("unmounted") ? new MissingMount("/var/lib/etcd", "/etc/fstab") : null,
-            Volumes = ManifestVolumes.None with { Same = words.Contains("same") ? [directory] : [], Empty = words.Contains("empty") ? [directory] : [] },
+            Volumes = ManifestVolumes.None with
+            {
+                Same = words.Contains("same") ? [directory] : [],
+                Empty = words.Contains("empty") ? [directory] : [],
+            },
         };
     }
 }

@@ -109,7 +109,11 @@ public sealed partial class QuorumRuleTests
 
         // If etcd runs on only one of three hosts, the loss is not caused by an election, so the wait is shorter.
         HostEtcd off = HealthyHost with { Manifest = null };
-        ClusterView gone = View("NNN") with { Hosts = new Dictionary<string, HostEtcd> { ["infra1"] = off, ["infra2"] = off }, LostFor = TimeSpan.FromSeconds(4) };
+        ClusterView gone = View("NNN") with
+        {
+            Hosts = new Dictionary<string, HostEtcd> { ["infra1"] = off, ["infra2"] = off },
+            LostFor = TimeSpan.FromSeconds(4),
+        };
         Assert.Equal((Wait, NotStable), Verdict(gone));
         Assert.Equal((Allow, QuorumAlreadyLost), Verdict(gone with { LostFor = TimeSpan.FromSeconds(5) }));
     }
@@ -142,7 +146,10 @@ public sealed partial class QuorumRuleTests
 
         Assert.Equal((Wait, KubeletDown), Verdict(On(view, HealthyHost with { IsKubeletRunning = false })));
         Assert.Equal((Wait, MultipleEtcdProcesses), Verdict(On(view, HealthyHost with { All = [etcd, etcd with { Id = 11 }] })));
-        Assert.Contains("infra0 (process 10,", Decide(On(view, HealthyHost with { All = [etcd, etcd with { Id = 11 }] }), Restart).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "infra0 (process 10,",
+            Decide(On(view, HealthyHost with { All = [etcd, etcd with { Id = 11 }] }), Restart).Text,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -154,7 +161,8 @@ public sealed partial class QuorumRuleTests
         Assert.Equal(second, first.After(first, second).StableFor);
         Assert.Equal(TimeSpan.Zero, first.After(first with { Leader = ("1", 6) }, second).StableFor);
         Assert.Equal(TimeSpan.Zero, first.After(View("SSN"), second).StableFor);
-        Assert.Equal(TimeSpan.FromSeconds(2), (View("NNN") with { LostFor = default }).After(View("NNN") with { LostFor = second }, second).LostFor);
+        Assert.Equal(
+            TimeSpan.FromSeconds(2), (View("NNN") with { LostFor = default }).After(View("NNN") with { LostFor = second }, second).LostFor);
     }
 
     [Theory]
@@ -177,28 +185,42 @@ public sealed partial class QuorumRuleTests
     // etcd does not raise the cluster version while a member's version is unknown.
     [InlineData("? 3.5.30 3.5.30", null, "3.4.23", null)]
     [InlineData("3.5.30 3.5.30 3.5.30", null, "3.4.23", "-Downgrade")]
-    public void A_new_etcd_version_is_refused_unless_it_is_on_a_supported_upgrade_or_downgrade_path(string running, string? storage, string desired, string? reported)
+    public void A_new_etcd_version_is_refused_unless_it_is_on_a_supported_upgrade_or_downgrade_path(
+        string running, string? storage, string desired, string? reported)
     {
         ClusterView view = View("SSS");
         EtcdEndpointHealth[] health =
-            [.. running.Split(' ').Select(v => new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = default, Version = v == "?" ? null : v, StorageVersion = storage })];
+            [.. running.Split(' ').Select(v => new EtcdEndpointHealth
+            {
+                Endpoint = "",
+                Healthy = true,
+                Took = default,
+                Version = v == "?" ? null : v,
+                StorageVersion = storage,
+            })];
         view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Zip(health, (m, h) => m with { Health = h })] } };
         EtcdTopology topology = view.Quorum.Topology with { ImageTag = desired + "-0" };
 
-        EtcdHostException? refusal = RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), HealthyHost, view);
+        EtcdHostException? refusal =
+            RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), HealthyHost, view);
 
         Assert.Equal(reported is null, refusal is null);
         Assert.Contains(reported ?? "", refusal?.RecommendedAction ?? "", StringComparison.Ordinal);
 
         // A member may always restart with its current image.
         HostEtcd same = HealthyHost with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
-        Assert.Null(RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology with { ExtraArgs = [new("snapshot-count", "9")] }, topology.Members[0]), same, view));
+        Assert.Null(RestartRule.Refusal(
+            "h", topology.Members[0], EtcdManifest.Write(topology with { ExtraArgs = [new("snapshot-count", "9")] }, topology.Members[0]),
+            same, view));
     }
 
     [Theory]
     [InlineData("--data-dir=/var/lib/etcd", "--data-dir=/var/lib/other", "data-dir /var/lib/etcd → /var/lib/other")]
     [InlineData("--name=infra0", "--name=web", "name infra0 → web")]
-    [InlineData("peer-urls=https://10.0.0.6:2380", "peer-urls=https://10.0.0.6:2390", "initial-advertise-peer-urls https://10.0.0.6:2380 → https://10.0.0.6:2390")]
+    [InlineData(
+        "peer-urls=https://10.0.0.6:2380",
+        "peer-urls=https://10.0.0.6:2390",
+        "initial-advertise-peer-urls https://10.0.0.6:2380 → https://10.0.0.6:2390")]
     [InlineData("infra1=https://10.0.0.7:2380,", "", "initial-cluster infra0=")]
     public void A_manifest_that_changes_the_identity_of_a_running_member_is_refused(string now, string then, string reported)
     {
@@ -206,7 +228,8 @@ public sealed partial class QuorumRuleTests
         EtcdMember member = view.Quorum.Topology.Members[0];
         string manifest = EtcdManifest.Write(view.Quorum.Topology, member);
 
-        EtcdHostException? refusal = RestartRule.Refusal("h", member, manifest.Replace(now, then, StringComparison.Ordinal), HealthyHost with { Manifest = manifest }, view);
+        EtcdHostException? refusal = RestartRule.Refusal(
+            "h", member, manifest.Replace(now, then, StringComparison.Ordinal), HealthyHost with { Manifest = manifest }, view);
 
         Assert.Equal("MemberIdentityConflict", refusal?.ErrorId);
         Assert.Contains(reported, refusal!.Message, StringComparison.Ordinal);
@@ -217,7 +240,11 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = View("SSS");
         EtcdTopology topology = view.Quorum.Topology;
-        view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Select(m => m with { PeerUrls = [m.Member!.PeerUrl(topology)] })] } };
+        view = view with
+        {
+            Quorum =
+                view.Quorum with { Members = [.. view.Quorum.Members.Select(m => m with { PeerUrls = [m.Member!.PeerUrl(topology)] })] },
+        };
         HostEtcd host = HealthyHost with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
         EtcdHostException? Refusal(string name)
             => RestartRule.Refusal("h", topology.Members[0], host.Manifest!.Replace("infra0", name, StringComparison.Ordinal), host, view);
@@ -257,17 +284,27 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = View("SSS");
         HostEtcd own = HealthyHost with { DataIds = new WalMetadata(0, 1) };
-        HostEtcd[] others = [HealthyHost, own with { DataIds = new WalMetadata(7, 1) }, own with { Manifest = null }, own with { IsKubeletRunning = false }, own with { MissingMount = new("/var/lib/etcd", "/etc/fstab") }];
+        HostEtcd[] others =
+        [
+            HealthyHost,
+            own with { DataIds = new WalMetadata(7, 1) },
+            own with { Manifest = null },
+            own with { IsKubeletRunning = false },
+            own with { MissingMount = new("/var/lib/etcd", "/etc/fstab") },
+        ];
 
         Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
         Assert.All(others, host => Assert.False(QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], On(view, host))));
     }
 
-    private static ClusterView On(ClusterView view, HostEtcd host) => view with { Hosts = new Dictionary<string, HostEtcd> { ["infra0"] = host } };
+    private static ClusterView On(ClusterView view, HostEtcd host)
+        => view with { Hosts = new Dictionary<string, HostEtcd> { ["infra0"] = host } };
 
-    private static (EtcdQuorumVerdict, EtcdQuorumReason) Verdict(ClusterView view) => (Decide(view, Restart).Verdict, Decide(view, Restart).Reason);
+    private static (EtcdQuorumVerdict, EtcdQuorumReason) Verdict(ClusterView view)
+        => (Decide(view, Restart).Verdict, Decide(view, Restart).Reason);
 
-    private static EtcdQuorumDecision Decide(ClusterView view, EtcdQuorumAction step) => QuorumRule.Decide(new Disruption(step, view.Quorum.Topology.Members[0]), view);
+    private static EtcdQuorumDecision Decide(ClusterView view, EtcdQuorumAction step)
+        => QuorumRule.Decide(new Disruption(step, view.Quorum.Topology.Members[0]), view);
 
     private static ClusterView View(string members, int? inTopology = null)
     {

@@ -27,7 +27,8 @@ public sealed partial class SafetyRulesTests
 
     [Fact]
     public void The_key_of_another_cluster_counts_as_missing() => Assert.NotNull(
-        HistoryOf(new ClusterRecord("c", OwnUid, 20)).LossOf("c", new Dictionary<EtcdMember, UidKey> { [Three.Members[0]] = new(OtherUid, 99) }));
+        HistoryOf(new ClusterRecord("c", OwnUid, 20))
+            .LossOf("c", new Dictionary<EtcdMember, UidKey> { [Three.Members[0]] = new(OtherUid, 99) }));
 
     [Fact]
     public void A_restored_cluster_that_still_waits_for_its_key_has_not_lost_data()
@@ -72,13 +73,15 @@ public sealed partial class SafetyRulesTests
 
     [Fact]
     public void A_key_that_was_written_after_a_loss_does_not_hide_a_higher_snapshot_without_the_key()
-        => Assert.NotNull(Loss(HistoryOf(new ClusterRecord("c", OwnUid, 6)).With([new KnownRevision(721, "old", "c") { HasUidKey = false }]), "7k"));
+        => Assert.NotNull(
+            Loss(HistoryOf(new ClusterRecord("c", OwnUid, 6)).With([new KnownRevision(721, "old", "c") { HasUidKey = false }]), "7k"));
 
     [Theory]
     [InlineData("30", true)]
     [InlineData("30k", false)] // The old data directories were put back.
     public void A_marked_backup_keeps_the_loss_open_while_the_cluster_has_no_key(string member, bool expected) => Assert.Equal(
-        expected, Loss(HistoryOf().With([new KnownRevision(4, "marked", "c") { HasUidKey = false, IsAfterDataLoss = true }]), member) is not null);
+        expected,
+        Loss(HistoryOf().With([new KnownRevision(4, "marked", "c") { HasUidKey = false, IsAfterDataLoss = true }]), member) is not null);
 
     [Fact]
     public void A_copy_from_after_a_loss_ranks_below_older_copies_and_is_not_the_highest_revision()
@@ -131,7 +134,8 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void An_empty_cluster_is_compared_with_the_old_data_and_not_with_its_own_backup()
     {
-        ClusterHistory history = HistoryOf(new ClusterRecord("c", OwnUid, 20)).With([new KnownRevision(90, "keyless", "c") { HasUidKey = false }]);
+        ClusterHistory history =
+            HistoryOf(new ClusterRecord("c", OwnUid, 20)).With([new KnownRevision(90, "keyless", "c") { HasUidKey = false }]);
 
         Assert.Contains("has revision 20", Loss(history, "5")!.Evidence, StringComparison.Ordinal);
     }
@@ -151,7 +155,8 @@ public sealed partial class SafetyRulesTests
         facts = facts with
         {
             Hosts = [.. facts.Hosts.Select(host => host with { Records = [new("c", OwnUid, 20)] })],
-            MemberList = [.. facts.MemberList!.Select((entry, i) => i < moved ? entry with { PeerUrls = [$"https://10.0.1.{i}:2380"] } : entry)],
+            MemberList =
+                [.. facts.MemberList!.Select((entry, i) => i < moved ? entry with { PeerUrls = [$"https://10.0.1.{i}:2380"] } : entry)],
             UidKeys = new Dictionary<EtcdMember, UidKey> { [Prod.Members[2]] = new(isLost ? null : OwnUid, 30) },
         };
 
@@ -163,5 +168,6 @@ public sealed partial class SafetyRulesTests
     private static ClusterHistory HistoryOf(params ClusterRecord[] records) => new ClusterHistory(new(OwnUid)).With("infra0", records);
 
     private static DataLoss? Loss(ClusterHistory history, string members) => history.LossOf("c", members.Split(' ').Zip(Three.Members)
-        .ToDictionary(m => m.Second, m => new UidKey(m.First.EndsWith('k') ? OwnUid : null, long.Parse(m.First.TrimEnd('k'), provider: null))));
+        .ToDictionary(
+            m => m.Second, m => new UidKey(m.First.EndsWith('k') ? OwnUid : null, long.Parse(m.First.TrimEnd('k'), provider: null))));
 }

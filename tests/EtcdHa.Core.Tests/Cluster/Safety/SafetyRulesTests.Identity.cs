@@ -99,7 +99,8 @@ public sealed partial class SafetyRulesTests
     [InlineData(null, "first-build", "Ours")]
     [InlineData(null, "other", "Unknown")]
     public void A_snapshot_with_the_same_addresses_is_judged_by_its_UID_or_its_member_IDs(string? uid, string? token, string expected)
-        => Assert.Equal(expected, $"{ClusterIdentity.Of(Prod).Owns(ClusterIdentity.Of(SnapshotOf(token) with { ClusterUid = uid }, null))}");
+        => Assert.Equal(
+            expected, $"{ClusterIdentity.Of(Prod).Owns(ClusterIdentity.Of(SnapshotOf(token) with { ClusterUid = uid }, null))}");
 
     [Fact]
     public void The_description_of_a_backup_cannot_claim_the_snapshot_of_another_cluster()
@@ -115,7 +116,8 @@ public sealed partial class SafetyRulesTests
         EtcdTopology plain = Prod with { InitialClusterToken = null, ClusterId = null };
         plain = plain with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(plain)) };
         ClusterIdentity snapshot = ClusterIdentity.Of(SnapshotOf(token: null), null);
-        InspectedHost host = Edit(Host(plain, 0), e => e with { DataIds = new(EtcdIds.MemberId(plain, plain.Members[0]), EtcdIds.ClusterId(plain)) });
+        InspectedHost host =
+            Edit(Host(plain, 0), e => e with { DataIds = new(EtcdIds.MemberId(plain, plain.Members[0]), EtcdIds.ClusterId(plain)) });
 
         Assert.Equal((Ownership.Unknown, plain.ClusterId), (Facts(plain, host).Identity.Owns(snapshot), snapshot.Name));
     }
@@ -140,11 +142,14 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_history_has_only_the_records_and_scheduled_backups_of_this_cluster()
     {
-        ScheduledBackup own = new("own.db", "c", default, 30) { Uid = OwnUid }, other = new("other.db", "c", default, 90) { Uid = OtherUid };
-        ClusterFacts facts = Facts(Prod, Host(Prod, 0) with { Records = [new("c", OwnUid, 20), new("b", OtherUid, 80)], Backups = [own, other] });
+        ScheduledBackup own = new("own.db", "c", default, 30) { Uid = OwnUid },
+            other = new("other.db", "c", default, 90) { Uid = OtherUid };
+        ClusterFacts facts =
+            Facts(Prod, Host(Prod, 0) with { Records = [new("c", OwnUid, 20), new("b", OtherUid, 80)], Backups = [own, other] });
 
         Assert.Equal((30, "a scheduled backup on infra0"), (facts.History.Highest!.Revision, facts.History.Highest.Source));
-        Assert.Equal(40, (facts with { Staged = facts.Staged with { Record = new ClusterRecord("c", OwnUid, 40) } }).History.Highest!.Revision);
+        Assert.Equal(
+            40, (facts with { Staged = facts.Staged with { Record = new ClusterRecord("c", OwnUid, 40) } }).History.Highest!.Revision);
     }
 
     [Theory]
@@ -176,7 +181,8 @@ public sealed partial class SafetyRulesTests
 
         Assert.Equal(["c"], ClusterIdentity.Of(pending).ClusterIds);
         Assert.Empty(ClusterIdentity.Of(pending with { ClusterId = null }).ClusterIds);
-        Assert.Equal(ClusterIdentity.Of(SnapshotOf("first-build"), null).ClusterIds, ClusterIdentity.Of(Three with { ClusterId = null }).ClusterIds);
+        Assert.Equal(
+            ClusterIdentity.Of(SnapshotOf("first-build"), null).ClusterIds, ClusterIdentity.Of(Three with { ClusterId = null }).ClusterIds);
     }
 
     [Fact]

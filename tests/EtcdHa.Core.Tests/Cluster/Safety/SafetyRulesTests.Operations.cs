@@ -30,7 +30,8 @@ public sealed partial class SafetyRulesTests
 
         AssertRefuses(BootstrapRule.OfQuorum, wiped, BootstrapRefused, AllBut(harmless));
         AssertRefuses(BootstrapRule.OfQuorum, blank, BootstrapRefused, AllBut([.. harmless, .. withoutManifest]));
-        AssertRefuses(BootstrapRule.OfQuorum, WithQuorum(wiped), BootstrapRefused, AllBut([.. harmless, AddMember, RemoveMember, RepairMember]));
+        AssertRefuses(
+            BootstrapRule.OfQuorum, WithQuorum(wiped), BootstrapRefused, AllBut([.. harmless, AddMember, RemoveMember, RepairMember]));
         AssertAllows(BootstrapRule.OfQuorum, With(wiped, Host(Three, 1)));
         Assert.Equal(NotMounted, Refusal(With(blank, Unmounted(Empty(Three, 2))), Operate));
         Assert.Equal(NotMounted, Id(BootstrapRule.OfMember, With(Healthy(), Unmounted(Empty(Three, 2))), Install));
@@ -68,9 +69,13 @@ public sealed partial class SafetyRulesTests
         InspectedHost swapped = Host(Three, 2) with { Etcd = Host(Three, 1).Etcd };
         InspectedHost replaced = Edit(Host(Three, 2), e => e with { DataIds = new WalMetadata(9, ClusterId) });
 
-        AssertRefuses(HostIdentityRule.Refusal, With(Healthy(), Foreign(2)), "HostBelongsToOtherCluster", AllBut(RemoveMember, RepairMember));
         AssertRefuses(
-            HostIdentityRule.Refusal, With(Healthy(), leftover), Mismatch, AllBut(Auxiliary, Stop, UninstallCluster, RemoveMember, RepairMember, Restore));
+            HostIdentityRule.Refusal, With(Healthy(), Foreign(2)), "HostBelongsToOtherCluster", AllBut(RemoveMember, RepairMember));
+        AssertRefuses(
+            HostIdentityRule.Refusal,
+            With(Healthy(), leftover),
+            Mismatch,
+            AllBut(Auxiliary, Stop, UninstallCluster, RemoveMember, RepairMember, Restore));
         AssertRefuses(HostIdentityRule.Refusal, With(Healthy(), swapped), Mismatch, AllBut());
         AssertRefuses(HostIdentityRule.Refusal, With(Facts(Three), swapped), Mismatch, AllBut());
         AssertAllows(HostIdentityRule.Refusal, With(Healthy(), Uninstalled(leftover)));
@@ -186,7 +191,10 @@ public sealed partial class SafetyRulesTests
         AssertRefuses(SafetyRules.Refusal, With(Healthy(), Unmounted(host)), NotMounted, [RotateCa, Install, Upgrade, ChangeMember]);
         AssertRefuses(SafetyRules.Refusal, forced, "ForceNewClusterSet", [RotateCa, Upgrade]);
         AssertRefuses(
-            SafetyRules.Refusal, elsewhere, "DataDirectoryMismatch", [RotateCa, Install, Upgrade, ChangeMember, UninstallCluster, ScheduleBackups]);
+            SafetyRules.Refusal,
+            elsewhere,
+            "DataDirectoryMismatch",
+            [RotateCa, Install, Upgrade, ChangeMember, UninstallCluster, ScheduleBackups]);
         Assert.Null(Refusal(node, Install, 0, 1));
     }
 
@@ -212,7 +220,8 @@ public sealed partial class SafetyRulesTests
     {
         ClusterFacts moved = WithEntry(With(Healthy(), Empty(Three, 2)), 2, e => e with { PeerUrls = ["https://10.0.0.9:2380"] });
 
-        AssertRefuses(FreshnessRule.OfUnlistedMembers, Facts(Three) with { UnlistedMembers = ["infra3"] }, Stale, AllBut(Auxiliary, Stop, Migrate));
+        AssertRefuses(
+            FreshnessRule.OfUnlistedMembers, Facts(Three) with { UnlistedMembers = ["infra3"] }, Stale, AllBut(Auxiliary, Stop, Migrate));
         AssertRefuses(FreshnessRule.OfUnlistedMembers, With(moved, Empty(Three, 1)), Stale, AllBut(Auxiliary, Stop, Migrate));
         AssertAllows(FreshnessRule.OfUnlistedMembers, moved);
     }
@@ -263,7 +272,10 @@ public sealed partial class SafetyRulesTests
         AssertRefuses(FreshnessRule.OfContent, With(Healthy(), renewed), Stale, copying);
         AssertRefuses(FreshnessRule.OfContent, With(Healthy(), withSan), Stale, [.. copying, RenewCertificates, RotateCa]);
         AssertRefuses(
-            FreshnessRule.OfContent, With(Healthy(), WithCertificate(host, Peer, new(otherKey.Pem, later))), Stale, [.. copying, RenewCertificates, RotateCa]);
+            FreshnessRule.OfContent,
+            With(Healthy(), WithCertificate(host, Peer, new(otherKey.Pem, later))),
+            Stale,
+            [.. copying, RenewCertificates, RotateCa]);
         AssertAllows(FreshnessRule.OfContent, With(Healthy(), renewed with { Etcd = Host(Three, 1, clusterId: 0xB).Etcd }));
     }
 
@@ -275,7 +287,8 @@ public sealed partial class SafetyRulesTests
         ClusterFacts facts = withoutKey with { Staged = withoutKey.Staged with { HasCaKey = true } };
         EtcdTopology first = topology with { ClusterId = null };
 
-        AssertRefuses(FreshnessRule.OfContent, facts, Stale, [Install, CopyFiles, Upgrade, AddMember, RepairMember, ChangeMember, Restore, RotateCa]);
+        AssertRefuses(
+            FreshnessRule.OfContent, facts, Stale, [Install, CopyFiles, Upgrade, AddMember, RepairMember, ChangeMember, Restore, RotateCa]);
         AssertAllows(FreshnessRule.OfContent, withoutKey);
         AssertAllows(FreshnessRule.OfContent, facts with { Topology = first, RunningClusterId = null });
         AssertAllows(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Topology = Three } });
@@ -290,7 +303,11 @@ public sealed partial class SafetyRulesTests
         ClusterFacts withoutTimers = WithQuorum(Facts(Three with { BackupSchedule = own }));
         ClusterFacts facts = With(withoutTimers, Host(Three, 0) with { AppliedSettings = new(false, changed) });
 
-        AssertRefuses(FreshnessRule.OfContent, facts, Stale, [Install, ScheduleBackups, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, Restore]);
+        AssertRefuses(
+            FreshnessRule.OfContent,
+            facts,
+            Stale,
+            [Install, ScheduleBackups, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, Restore]);
         AssertAllows(FreshnessRule.OfContent, withoutTimers);
         AssertAllows(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Topology = Three } });
         AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 1) with { AppliedSettings = new(false, own) }));
@@ -344,7 +361,10 @@ public sealed partial class SafetyRulesTests
         ClusterFacts elsewhere = With(facts, Recording(both, OperationKind.CaRotation));
 
         AssertRefuses(
-            UnfinishedRule.OfOthers, facts with { Staged = facts.Staged with { IsRotatingCa = true } }, Unfinished, [Upgrade, AddMember, ChangeMember]);
+            UnfinishedRule.OfOthers,
+            facts with { Staged = facts.Staged with { IsRotatingCa = true } },
+            Unfinished,
+            [Upgrade, AddMember, ChangeMember]);
         AssertRefuses(UnfinishedRule.OfOthers, elsewhere, Unfinished, AllButRoutineAnd(ScheduleBackups));
         AssertAllows(UnfinishedRule.OfOthers, With(facts, both));
         Assert.Contains("/other-staging of ann@laptop", Text(UnfinishedRule.OfOthers, elsewhere, Install));
@@ -359,7 +379,9 @@ public sealed partial class SafetyRulesTests
         AssertRefuses(UnfinishedRule.OfOthers, facts, Unfinished, AllButRoutineAnd(ScheduleBackups));
         Assert.Null(UnfinishedRule.OfOthers(facts, new(RotateCa, Three.Members) { MayAbandonRotation = true }));
         Assert.Contains("-AbandonUnfinished", Text(UnfinishedRule.OfOthers, facts, RotateCa));
-        Assert.DoesNotContain("-AbandonUnfinished", Text(UnfinishedRule.OfOthers, facts with { Staged = facts.Staged with { IsRotatingCa = true } }, Upgrade));
+        Assert.DoesNotContain(
+            "-AbandonUnfinished",
+            Text(UnfinishedRule.OfOthers, facts with { Staged = facts.Staged with { IsRotatingCa = true } }, Upgrade));
     }
 
     [Fact]
@@ -400,7 +422,8 @@ public sealed partial class SafetyRulesTests
         AssertRefuses(UnfinishedRule.OfOthers, With(grown, recording), Unfinished, AllButRoutineAnd([.. allowed, ChangeMember]));
         AssertAllows(UnfinishedRule.OfOthers, grown);
         Assert.DoesNotContain("-EtcdMember", Text(UnfinishedRule.OfOthers, learner, Install));
-        AssertRefuses(UnfinishedRule.OfOthers, WithEntry(grown, 3, e => e with { IsLearner = true }), Unfinished, AllButRoutineAnd(allowed));
+        AssertRefuses(
+            UnfinishedRule.OfOthers, WithEntry(grown, 3, e => e with { IsLearner = true }), Unfinished, AllButRoutineAnd(allowed));
         Assert.Contains("infra9=10.0.0.99", Text(UnfinishedRule.OfOthers, With(learner, recording), Install));
     }
 
@@ -432,7 +455,8 @@ public sealed partial class SafetyRulesTests
         var actual = AllBut().Select(operation => (Operation: operation, Error: rule(facts, new(operation, targets))))
             .Where(result => result.Error is not null).ToArray();
 
-        Assert.Equal(refused.Order().Select(operation => (operation, errorId)), actual.Select(result => (result.Operation, result.Error!.ErrorId)));
+        Assert.Equal(
+            refused.Order().Select(operation => (operation, errorId)), actual.Select(result => (result.Operation, result.Error!.ErrorId)));
         Assert.All(actual, result => Assert.True(result.Error!.Subject is EtcdMember or EtcdTopology));
     }
 
@@ -446,7 +470,8 @@ public sealed partial class SafetyRulesTests
     private static string? Id(Rule rule, ClusterFacts facts, ClusterOperation operation)
         => rule(facts, new(operation, facts.Topology.Members))?.ErrorId;
 
-    private static string Text(Rule rule, ClusterFacts facts, ClusterOperation operation) => Text(rule(facts, new(operation, facts.Topology.Members)));
+    private static string Text(Rule rule, ClusterFacts facts, ClusterOperation operation)
+        => Text(rule(facts, new(operation, facts.Topology.Members)));
 
     private static string Text(EtcdHaException? error) => $"{error?.Message} {error?.RecommendedAction}";
 
@@ -467,7 +492,8 @@ public sealed partial class SafetyRulesTests
 
     private static InspectedHost Stopped(InspectedHost host) => Edit(Uninstalled(host), e => e with { Stopped = host.Etcd.Manifest });
 
-    private static InspectedHost Unmounted(InspectedHost host) => Edit(host, e => e with { MissingMount = new("/var/lib/etcd", "/etc/fstab") });
+    private static InspectedHost Unmounted(InspectedHost host)
+        => Edit(host, e => e with { MissingMount = new("/var/lib/etcd", "/etc/fstab") });
 
     private static InspectedHost Marked(InspectedHost host, bool hasStarted = false)
         => host with { Restore = new RestoreRecord("token", "source", new(1, 2), hasStarted, false, false) };
@@ -490,5 +516,6 @@ public sealed partial class SafetyRulesTests
     private static InspectedHost WithCertificate(InspectedHost host, string name, PlacedCertificate certificate)
         => host with { Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [name] = certificate } };
 
-    private static InspectedHost WithoutCertificates(InspectedHost host) => host with { Certificates = new Dictionary<string, PlacedCertificate>() };
+    private static InspectedHost WithoutCertificates(InspectedHost host)
+        => host with { Certificates = new Dictionary<string, PlacedCertificate>() };
 }

@@ -22,7 +22,8 @@ public sealed partial class SafetyRulesTests
     private static readonly PemWithKey Ca = Make.Ca();
     private static readonly PlacedCertificate CaFile = new(Ca.Pem, Make.Now);
     private static readonly EtcdTopology Three = Cluster(3);
-    private static readonly EtcdBackupScheduleSettings Encrypted = new() { Copy = new() { Command = "rclone", EncryptionCertificate = "certificate" } };
+    private static readonly EtcdBackupScheduleSettings Encrypted =
+        new() { Copy = new() { Command = "rclone", EncryptionCertificate = "certificate" } };
 
     private static readonly Dictionary<(string Member, string Name), PlacedCertificate> Staged
         = Cluster(5).Members.ToDictionary(m => (m.Name, Peer), m => Leaf(m, Make.Now));
@@ -76,7 +77,8 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_host_that_missed_a_restore_can_be_repaired_or_uninstalled_and_is_not_started()
     {
-        ClusterFacts facts = WithQuorum(Facts(Prod, Host(Prod, 0), Host(Prod, 1), Host(Prod, 2, clusterId: 0xB) with { Records = [new("b", OwnUid, 1)] }));
+        ClusterFacts facts =
+            WithQuorum(Facts(Prod, Host(Prod, 0), Host(Prod, 1), Host(Prod, 2, clusterId: 0xB) with { Records = [new("b", OwnUid, 1)] }));
 
         Assert.Null(Refusal(facts, RepairMember, 2));
         Assert.Null(Refusal(facts, Stop, 2));
@@ -142,7 +144,8 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_record_that_a_host_kept_after_the_operation_had_finished_blocks_nothing()
     {
-        InspectedHost missed = Host(Three, 0) with { Operations = [.. Enum.GetValues<OperationKind>().Select(kind => new OperationRecord(kind))] };
+        InspectedHost missed =
+            Host(Three, 0) with { Operations = [.. Enum.GetValues<OperationKind>().Select(kind => new OperationRecord(kind))] };
 
         Assert.Null(Refusal(WithQuorum(Facts(Three, missed, Host(Three, 1), Host(Three, 2))), Install));
     }
@@ -172,7 +175,8 @@ public sealed partial class SafetyRulesTests
     [InlineData(false)]
     public void An_edited_topology_does_not_drop_the_copy_or_the_encryption_of_the_backups(bool keepsCopy)
     {
-        EtcdBackupScheduleSettings weaker = Encrypted with { Copy = keepsCopy ? Encrypted.Copy! with { EncryptionCertificate = null } : null };
+        EtcdBackupScheduleSettings weaker =
+            Encrypted with { Copy = keepsCopy ? Encrypted.Copy! with { EncryptionCertificate = null } : null };
         ClusterFacts facts = WithSchedule(Encrypted) with { Topology = Three with { BackupSchedule = weaker } };
 
         Assert.All(
@@ -200,8 +204,10 @@ public sealed partial class SafetyRulesTests
     [Theory]
     [InlineData("", null)]
     [InlineData(null, "")]
-    public void An_explicit_parameter_drops_the_copy_or_the_encryption(string? command, string? certificate) => Assert.Null(SafetyRules.Refusal(
-        WithSchedule(Encrypted), new(ScheduleBackups, Three.Members) { ScheduleEdit = new() { CopyCommand = command, EncryptionCertificate = certificate } }));
+    public void An_explicit_parameter_drops_the_copy_or_the_encryption(string? command, string? certificate)
+        => Assert.Null(SafetyRules.Refusal(
+            WithSchedule(Encrypted),
+            new(ScheduleBackups, Three.Members) { ScheduleEdit = new() { CopyCommand = command, EncryptionCertificate = certificate } }));
 
     [Fact]
     public void A_change_of_the_schedule_that_was_interrupted_before_it_was_recorded_can_be_repeated() => Assert.Null(SafetyRules.Refusal(

@@ -37,5 +37,6 @@ public sealed class ExternalEtcdMinimumTests
         KubernetesReleases.All.SelectMany(r => Enumerable.Range(0, r.CheckedPatch + 1), (r, patch) => $"v{r}.{patch}"),
         version => Assert.Null(ExternalEtcdMinimum.Warning(Samples.Guide(version), version)));
 
-    private static string? Warning(string tag, string kubeadm) => ExternalEtcdMinimum.Warning(Samples.Guide() with { ImageTag = tag }, kubeadm);
+    private static string? Warning(string tag, string kubeadm)
+        => ExternalEtcdMinimum.Warning(Samples.Guide() with { ImageTag = tag }, kubeadm);
 }

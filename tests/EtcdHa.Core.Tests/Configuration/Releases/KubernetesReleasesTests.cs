@@ -13,7 +13,9 @@ public sealed class KubernetesReleasesTests
     private const string Current = "feature-gates watch-progress-notify-interval";
 
     public static TheoryData<string> EveryPatch =>
-        [.. from release in KubernetesReleases.All from patch in Enumerable.Range(0, release.CheckedPatch + 1) select $"v1.{release.Minor}.{patch}"];
+        [.. from release in KubernetesReleases.All
+            from patch in Enumerable.Range(0, release.CheckedPatch + 1)
+            select $"v1.{release.Minor}.{patch}"];
 
     [Fact]
     public void Every_minor_from_1_13_to_1_37_has_one_row() =>
@@ -70,7 +72,9 @@ public sealed class KubernetesReleasesTests
         Assert.Equal(expected, VersionGate.FlagsOf(topology));
         Assert.Equal(
             expected.Order(StringComparer.Ordinal),
-            Flags(EtcdManifest.Write(topology, topology.Members[0])).Intersect(["listen-metrics-urls", .. Both.Split(' '), .. Current.Split(' ')]).Order(StringComparer.Ordinal));
+            Flags(EtcdManifest.Write(topology, topology.Members[0]))
+                .Intersect(["listen-metrics-urls", .. Both.Split(' '), .. Current.Split(' ')])
+                .Order(StringComparer.Ordinal));
     }
 
     [Theory]
@@ -114,7 +118,8 @@ public sealed class KubernetesReleasesTests
 
     [Theory]
     [MemberData(nameof(EveryPatch))]
-    public void The_default_etcd_of_every_patch_release_passes_the_version_gate(string version) => VersionGate.Check(Samples.Guide(version), []);
+    public void The_default_etcd_of_every_patch_release_passes_the_version_gate(string version)
+        => VersionGate.Check(Samples.Guide(version), []);
 
     [Theory]
     [MemberData(nameof(EveryPatch))]
@@ -164,5 +169,6 @@ public sealed class KubernetesReleasesTests
         KubeadmImages.All(Samples.Guide(version), "mirror.example.com/k8s").Skip(3).Select(i => i.Image));
 
     private static string[] Flags(string manifest) =>
-        [.. manifest.Split('\n').Where(l => l.StartsWith("    - --", StringComparison.Ordinal)).Select(l => l["    - --".Length..].Split('=')[0])];
+        [.. manifest
+            .Split('\n').Where(l => l.StartsWith("    - --", StringComparison.Ordinal)).Select(l => l["    - --".Length..].Split('=')[0])];
 }

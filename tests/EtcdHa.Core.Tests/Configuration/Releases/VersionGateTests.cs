@@ -16,7 +16,8 @@ public sealed class VersionGateTests
     [InlineData("v1.25.0", "3.4.3-0", "--experimental-watch-progress-notify-interval", "v1.24.17 3.4.3-0")]
     [InlineData("v1.16.0", "3.2.24", "--listen-metrics-urls", "v1.15.12 3.2.24")]
     [InlineData("v1.15.12", "3.6.8-0", "shell", "v1.16.15 3.6.8-0")]
-    public void Incompatible_Kubernetes_and_etcd_versions_are_refused_with_the_reason_and_an_alternative(string version, string tag, string reason, string nearest)
+    public void Incompatible_Kubernetes_and_etcd_versions_are_refused_with_the_reason_and_an_alternative(
+        string version, string tag, string reason, string nearest)
     {
         EtcdTopologyException refusal = Refusal(Samples.Guide(version) with { ImageTag = tag });
 
@@ -37,7 +38,8 @@ public sealed class VersionGateTests
     [InlineData("v1.35.6", "3.6.0-0")]
     [InlineData("v1.36.3", "3.7.0")]
     [InlineData("v1.16.15", "3.6.8-0")]
-    public void Compatible_Kubernetes_and_etcd_versions_are_accepted(string version, string tag) => VersionGate.Check(Samples.Guide(version) with { ImageTag = tag }, []);
+    public void Compatible_Kubernetes_and_etcd_versions_are_accepted(string version, string tag)
+        => VersionGate.Check(Samples.Guide(version) with { ImageTag = tag }, []);
 
     [Fact]
     public void A_manifest_can_still_be_generated_for_incompatible_versions()
@@ -74,14 +76,24 @@ public sealed class VersionGateTests
     [InlineData("v1.31.14", "tls-min-version")]
     [InlineData("v1.13.0", "quota-backend-bytes")]
     public void An_extra_argument_that_this_etcd_supports_is_accepted(string version, string flag) =>
-        Assert.DoesNotContain(Warnings(Samples.Guide(version) with { ExtraArgs = [new(flag, "x")] }), w => w.Contains(flag, StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            Warnings(Samples.Guide(version) with { ExtraArgs = [new(flag, "x")] }), w => w.Contains(flag, StringComparison.Ordinal));
 
     [Theory]
-    [InlineData("v1.36.3", null, "experimental-initial-corrupt-check", "false", "experimental-initial-corrupt-check", "--feature-gates=InitialCorruptCheck")]
-    [InlineData("v1.34.9", null, "experimental-watch-progress-notify-interval", "1s", "experimental-watch-progress-notify-interval", "--watch-progress-notify-interval")]
-    [InlineData("v1.33.13", "3.6.8-0", "watch-progress-notify-interval", "1s", "experimental-watch-progress-notify-interval", "--watch-progress-notify-interval")]
-    [InlineData("v1.33.13", "3.6.8-0", "feature-gates", "InitialCorruptCheck=false", "experimental-initial-corrupt-check", "--feature-gates=InitialCorruptCheck")]
-    public void A_setting_given_under_both_its_old_and_new_name_is_refused(string version, string? tag, string name, string value, string old, string renamed)
+    [InlineData(
+        "v1.36.3", null, "experimental-initial-corrupt-check", "false", "experimental-initial-corrupt-check",
+        "--feature-gates=InitialCorruptCheck")]
+    [InlineData(
+        "v1.34.9", null, "experimental-watch-progress-notify-interval", "1s", "experimental-watch-progress-notify-interval",
+        "--watch-progress-notify-interval")]
+    [InlineData(
+        "v1.33.13", "3.6.8-0", "watch-progress-notify-interval", "1s", "experimental-watch-progress-notify-interval",
+        "--watch-progress-notify-interval")]
+    [InlineData(
+        "v1.33.13", "3.6.8-0", "feature-gates", "InitialCorruptCheck=false", "experimental-initial-corrupt-check",
+        "--feature-gates=InitialCorruptCheck")]
+    public void A_setting_given_under_both_its_old_and_new_name_is_refused(
+        string version, string? tag, string name, string value, string old, string renamed)
     {
         EtcdTopologyException refusal = Refusal(Samples.Guide(version) with { ImageTag = tag, ExtraArgs = [new(name, value)] });
 
@@ -109,7 +121,10 @@ public sealed class VersionGateTests
     [InlineData("3.6")]
     [InlineData("3.1.12")]
     public void A_tag_without_a_known_version_causes_a_warning(string tag) =>
-        Assert.Contains($"'{tag}'", Assert.Single(Warnings(Samples.Guide() with { ImageTag = tag, ExtraArgs = [new("enable-v2", "true")] })), StringComparison.Ordinal);
+        Assert.Contains(
+            $"'{tag}'",
+            Assert.Single(Warnings(Samples.Guide() with { ImageTag = tag, ExtraArgs = [new("enable-v2", "true")] })),
+            StringComparison.Ordinal);
 
     [Theory]
     [InlineData("v1.22.0", null)]
@@ -148,7 +163,8 @@ public sealed class VersionGateTests
         return warnings;
     }
 
-    private static EtcdTopologyException Refusal(EtcdTopology topology) => Assert.Throws<EtcdTopologyException>(() => VersionGate.Check(topology, []));
+    private static EtcdTopologyException Refusal(EtcdTopology topology)
+        => Assert.Throws<EtcdTopologyException>(() => VersionGate.Check(topology, []));
 
     [Fact]
     public void A_custom_metrics_port_is_refused_if_etcd_has_no_metrics_listener()

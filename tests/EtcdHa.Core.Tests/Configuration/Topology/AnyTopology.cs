@@ -11,19 +11,23 @@ internal static class AnyTopology
 {
     private static readonly string[] Fragments =
     [
-        "word", new string('x', 45), " ", "  ", ":", ": ", "#", " #", "\n", "\r", "\t", "'", "\"", "\\", "-", "- ", "--- ", "?", "? ", "1", "0x1f", ".", "e3",
-        "true", "null", "~", "yes", "2026-11-23", "1:30", "é", "漢字", "\U0001F600", "\u00A0", "\u2028", "\uFEFF", "\u0001", "\u001B", "%", "{", "}",
+        "word", new string('x', 45), " ", "  ", ":", ": ", "#", " #", "\n", "\r", "\t", "'", "\"", "\\",
+        "-", "- ", "--- ", "?", "? ", "1", "0x1f", ".", "e3",
+        "true", "null", "~", "yes", "2026-11-23", "1:30", "é", "漢字", "\U0001F600", "\u00A0",
+        "\u2028", "\uFEFF", "\u0001", "\u001B", "%", "{", "}",
         "[", "]", ",", "&a", "*a", "!", "|", ">", "@", "`", "<<", "=", "$(A)", "{{ .A }}",
     ];
 
     private static readonly string[] Names =
     [
-        "infra0", "a.b-c", "0x10", "1e3", "123", "null", "true", "yes", "off", "y", "0", "0b1", "1.5", "2026-11-23", "etcd.example.com", new('n', 63), "n" + new string('a', 252),
+        "infra0", "a.b-c", "0x10", "1e3", "123", "null", "true", "yes", "off", "y", "0", "0b1", "1.5", "2026-11-23", "etcd.example.com",
+        new('n', 63), "n" + new string('a', 252),
     ];
 
     private static readonly string[] Sans =
     [
-        "a.example.com", "*.b.example.com", "192.0.2.7", "2001:DB8::7", "fd00:0:0:0::1", "::1", "127.0.0.1", "localhost", "1", "true", "0x10", "infra0", "::ffff:192.0.2.9",
+        "a.example.com", "*.b.example.com", "192.0.2.7", "2001:DB8::7", "fd00:0:0:0::1", "::1", "127.0.0.1", "localhost", "1", "true",
+        "0x10", "infra0", "::ffff:192.0.2.9",
     ];
 
     private static readonly string[] FieldPaths = ["status.podIP", "spec.nodeName", "metadata.annotations['a.b/c: #\"d']"];
@@ -54,7 +58,9 @@ internal static class AnyTopology
     public static Gen<string> Texts { get; } = Gen.OneOf(
         Gen.Elements(Fragments).ListOf().Select(string.Concat),
         Gen.Elements(Fragments),
-        Gen.Choose(1, 0x2FFFF).Where(c => Rune.IsValid(c) && c is not ((>= 0x7F and <= 0x9F) or (>= 0xFFFD and <= 0xFFFF))).Select(c => new Rune(c).ToString()).ListOf().Select(string.Concat));
+        Gen.Choose(1, 0x2FFFF)
+            .Where(c => Rune.IsValid(c) && c is not ((>= 0x7F and <= 0x9F) or (>= 0xFFFD and <= 0xFFFF)))
+            .Select(c => new Rune(c).ToString()).ListOf().Select(string.Concat));
 
     /// <summary>
     /// Checks a property on generated topologies. The seed is fixed, so a failure is reproducible. FsCheck prints the topology.
@@ -81,7 +87,9 @@ internal static class AnyTopology
             select new EtcdEnvironmentVariable(name, path is null ? value : "") { FieldPath = path };
         return
             from members in Members(hasLists)
-            from ports in hasMetrics ? Gen.Elements((2379, 2380, 2381), (3379, 3380, 3381), (65535, 1, 2), (2379, 2380, 9)) : Gen.Elements((2379, 2380, 2381), (65535, 1, 2381))
+            from ports in hasMetrics
+                ? Gen.Elements((2379, 2380, 2381), (3379, 3380, 3381), (65535, 1, 2), (2379, 2380, 9))
+                : Gen.Elements((2379, 2380, 2381), (65535, 1, 2381))
             from server in SanLists
             from peer in SanLists
             from token in Gen.Elements(null, "etcd-cluster-1", "123", "1e3", "yes", "0x1F", "2026-11-23", "1_0")
@@ -93,7 +101,9 @@ internal static class AnyTopology
             from variables in hasLists ? variable.ListOf() : Gen.Constant<List<EtcdEnvironmentVariable>>([])
             from algorithm in algorithms
             from validity in hasLists ? Validities : Gen.Constant((TimeSpan.FromHours(8760), TimeSpan.FromHours(87600)))
-            from health in Gen.Elements(TimeSpan.FromMinutes(4), TimeSpan.FromTicks(1), new TimeSpan(0, 10, 30), TimeSpan.FromMilliseconds(90_061_001.5), TimeSpan.FromDays(400))
+            from health in Gen.Elements(
+                TimeSpan.FromMinutes(4), TimeSpan.FromTicks(1), new TimeSpan(0, 10, 30),
+                TimeSpan.FromMilliseconds(90_061_001.5), TimeSpan.FromDays(400))
             select TopologyRules.Validate(new EtcdTopology
             {
                 KubernetesVersion = version,
@@ -159,7 +169,8 @@ internal static class AnyTopology
             from name in Gen.Elements("quota-backend-bytes", "snapshot-count", "x-free", "true", "0x10", "X.y_z", "1", "null")
             from value in Texts
             select new EtcdNameValue(name, value);
-        Gen<EtcdNameValue> metrics = Gen.Elements("https://[::]:2399", "http://0.0.0.0:2381,http://[fd00::1]:9999", "http://10.0.0.6", "a b")
+        Gen<EtcdNameValue> metrics = Gen.Elements(
+            "https://[::]:2399", "http://0.0.0.0:2381,http://[fd00::1]:9999", "http://10.0.0.6", "a b")
             .Select(v => new EtcdNameValue("listen-metrics-urls", v));
         Gen<EtcdNameValue>[] all = canMoveMetrics ? [free, free, metrics] : [free];
         return Gen.OneOf(all).ListOf().Select(a => hasLists

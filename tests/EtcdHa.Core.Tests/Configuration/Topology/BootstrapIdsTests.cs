@@ -16,7 +16,8 @@ public sealed class BootstrapIdsTests
     [Fact]
     public void A_grown_cluster_is_accepted_with_the_ID_of_its_original_members()
     {
-        EtcdTopology grown = Cluster with { Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
+        EtcdTopology grown =
+            Cluster with { Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
 
         Assert.NotEqual(BootstrapId, EtcdIds.Hex(EtcdIds.ClusterId(grown)));
         Assert.All(Explain(grown, BootstrapId, BootstrapId, BootstrapId, BootstrapId, BootstrapId), text => Assert.Empty(text));
@@ -66,19 +67,26 @@ public sealed class BootstrapIdsTests
     [InlineData("etcd-cluster", false)]
     public void A_shrunk_cluster_is_recognized_by_its_member_IDs_only_if_it_has_a_custom_token(string? token, bool isRecognized)
     {
-        EtcdTopology five = Cluster with { InitialClusterToken = token, Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")] };
+        EtcdTopology five = Cluster with
+        {
+            InitialClusterToken = token,
+            Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9"), new EtcdMember("infra4", "10.0.0.10")],
+        };
         EtcdTopology three = five with { Members = Cluster.Members };
-        RunningIds[] answers = [.. three.Members.Select(m => new RunningIds(m, EtcdIds.Hex(EtcdIds.ClusterId(five)), EtcdIds.Hex(EtcdIds.MemberId(five, m))))];
+        RunningIds[] answers =
+            [.. three.Members.Select(m => new RunningIds(m, EtcdIds.Hex(EtcdIds.ClusterId(five)), EtcdIds.Hex(EtcdIds.MemberId(five, m))))];
 
         Assert.All(BootstrapIds.Explain(three, answers), text => Assert.Equal(isRecognized, text.Length == 0));
     }
 
     [Fact]
     public void IDs_are_not_compared_before_the_token_is_generated() =>
-        Assert.All(Explain(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, "a", "b", "c"), text => Assert.Empty(text));
+        Assert.All(
+            Explain(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, "a", "b", "c"), text => Assert.Empty(text));
 
     [Fact]
-    public void Members_that_did_not_respond_are_not_reported() => Assert.All(Explain(Cluster, null, null, null), text => Assert.Empty(text));
+    public void Members_that_did_not_respond_are_not_reported()
+        => Assert.All(Explain(Cluster, null, null, null), text => Assert.Empty(text));
 
     [Fact]
     public void Computed_IDs_match_those_of_a_real_cluster()
@@ -93,12 +101,17 @@ public sealed class BootstrapIdsTests
         IReadOnlyList<EtcdMemberIdentity> rows = MemberIdentities.Of(topology, "/staging");
 
         string golden = Golden.Text("etcd-3.4.23/member-list-simple.txt");
-        Assert.All(rows, row => Assert.Contains($"{row.MemberId}, started, {row.Member}, {row.PeerUrl}, {row.ClientUrl}, false", golden, StringComparison.Ordinal));
-        Assert.Equal("13267734611374668687", ulong.Parse(Assert.Single(rows.Select(r => r.ClusterId).Distinct())!, System.Globalization.NumberStyles.HexNumber, null).ToString(System.Globalization.CultureInfo.InvariantCulture));
+        Assert.All(rows, row => Assert.Contains(
+            $"{row.MemberId}, started, {row.Member}, {row.PeerUrl}, {row.ClientUrl}, false", golden, StringComparison.Ordinal));
+        Assert.Equal(
+            "13267734611374668687",
+            ulong.Parse(Assert.Single(rows.Select(r => r.ClusterId).Distinct())!, System.Globalization.NumberStyles.HexNumber, null)
+                .ToString(System.Globalization.CultureInfo.InvariantCulture));
         Assert.All(rows, row => Assert.Equal("http://127.0.0.1:2381", row.MetricsUrl));
         Assert.All(MemberIdentities.Of(topology with { IsTokenGenerated = true }, null), row => Assert.Null(row.MemberId ?? row.ClusterId));
     }
 
     private static IReadOnlyList<string> Explain(EtcdTopology topology, params string?[] clusterIds) =>
-        BootstrapIds.Explain(topology, [.. topology.Members.Zip(clusterIds, (member, id) => new RunningIds(member, id, id is null ? null : "1"))]);
+        BootstrapIds.Explain(
+            topology, [.. topology.Members.Zip(clusterIds, (member, id) => new RunningIds(member, id, id is null ? null : "1"))]);
 }

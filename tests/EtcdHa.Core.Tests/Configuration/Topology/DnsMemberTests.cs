@@ -43,7 +43,8 @@ public sealed class DnsMemberTests
 
     [Fact]
     public void The_member_ID_is_computed_from_the_URL_with_the_DNS_name() =>
-        Assert.Equal(EtcdIds.MemberId(["https://infra1.example.com:2380"], Named.InitialClusterToken), EtcdIds.MemberId(Named, Named.Members[1]));
+        Assert.Equal(
+            EtcdIds.MemberId(["https://infra1.example.com:2380"], Named.InitialClusterToken), EtcdIds.MemberId(Named, Named.Members[1]));
 
     [Theory]
     [InlineData("v1.36.3")]

@@ -29,7 +29,8 @@ public sealed class ExternalEndpointsTests
 
         Assert.Equal((endpoint, state, member), (rows[0].Endpoint, rows[0].State, rows[0].EndpointMember?.Name));
         Assert.Equal(Cluster.Members.Select(m => m.Name).Where(m => m != member), rows.Skip(1).Select(r => r.EndpointMember!.Name));
-        Assert.All(rows.Skip(1), r => Assert.Equal((EtcdExternalState.Missing, r.EndpointMember!.ClientUrl(Cluster)), (r.State, r.Endpoint)));
+        Assert.All(
+            rows.Skip(1), r => Assert.Equal((EtcdExternalState.Missing, r.EndpointMember!.ClientUrl(Cluster)), (r.State, r.Endpoint)));
     }
 
     private static IReadOnlyList<EtcdExternalEndpoint> Compare(params string[] endpoints) => ExternalEndpoints.Compare(

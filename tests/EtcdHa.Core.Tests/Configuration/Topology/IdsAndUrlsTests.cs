@@ -45,7 +45,9 @@ public sealed class IdsAndUrlsTests
         Assert.Equal("https://[fd00:10::6]:12379", member.ClientUrl(topology));
         Assert.Equal("https://[fd00:10::6]:12380", member.PeerUrl(topology));
         Assert.Equal("http://[::1]:2381", member.MetricsUrl(topology));
-        Assert.Equal("http://0.0.0.0:9", member.MetricsUrl(topology with { ExtraArgs = [new("listen-metrics-urls", "http://0.0.0.0:9,http://[::]:9")] }));
+        Assert.Equal(
+            "http://0.0.0.0:9",
+            member.MetricsUrl(topology with { ExtraArgs = [new("listen-metrics-urls", "http://0.0.0.0:9,http://[::]:9")] }));
     }
 
     [Theory]
@@ -86,7 +88,8 @@ public sealed class IdsAndUrlsTests
     [Fact]
     public void SANs_list_the_address_then_member_SANs_then_topology_SANs_without_duplicates()
     {
-        EtcdTopology topology = Samples.Guide() with { ServerCertSans = ["etcd.example.com", "10.0.0.6"], PeerCertSans = ["p.example.com"] };
+        EtcdTopology topology =
+            Samples.Guide() with { ServerCertSans = ["etcd.example.com", "10.0.0.6"], PeerCertSans = ["p.example.com"] };
         EtcdMember member = topology.Members[0] with { ServerCertSans = ["infra0.example.com"] };
 
         Assert.Equal(["10.0.0.6", "infra0.example.com", "etcd.example.com"], CertificateSans.Server(topology, member));

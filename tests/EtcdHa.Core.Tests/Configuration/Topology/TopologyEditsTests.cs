@@ -10,7 +10,8 @@ public sealed class TopologyEditsTests
     [Fact]
     public void Added_SANs_go_once_into_the_server_and_peer_SANs_of_the_selected_members()
     {
-        EtcdTopology more = Desired.WithSans([Desired.Members[1]], ["etcd.example.com", "10.9.0.7"]).WithSans([Desired.Members[1]], ["10.9.0.7"]);
+        EtcdTopology more =
+            Desired.WithSans([Desired.Members[1]], ["etcd.example.com", "10.9.0.7"]).WithSans([Desired.Members[1]], ["10.9.0.7"]);
 
         Assert.Equal(Desired.Members[0], more.Members[0]);
         Assert.Equal(["etcd.example.com", "10.9.0.7"], more.Members[1].ServerCertSans);
@@ -32,7 +33,8 @@ public sealed class TopologyEditsTests
         }
         else
         {
-            Assert.Equal("CipherSuitesIncompatible", Assert.Throws<EtcdTopologyException>(() => limited.WithKeyAlgorithm(algorithm)).ErrorId);
+            Assert.Equal(
+                "CipherSuitesIncompatible", Assert.Throws<EtcdTopologyException>(() => limited.WithKeyAlgorithm(algorithm)).ErrorId);
         }
     }
 }

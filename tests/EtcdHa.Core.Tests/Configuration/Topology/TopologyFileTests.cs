@@ -47,7 +47,9 @@ public sealed class TopologyFileTests
         Assert.Equal(TimeSpan.FromHours(4380), topology.CertificateValidity);
         Assert.Equal(TimeSpan.FromHours(87600), topology.CaCertificateValidity);
         Assert.Equal(new EtcdNameValue("quota-backend-bytes", "8589934592"), Assert.Single(topology.ExtraArgs));
-        Assert.Equal(("ubuntu", EtcdHostKeyPolicy.AcceptNew, TimeSpan.FromSeconds(90)), (topology.Ssh.UserName, topology.Ssh.HostKeyPolicy, topology.Ssh.ConnectTimeout));
+        Assert.Equal(
+            ("ubuntu", EtcdHostKeyPolicy.AcceptNew, TimeSpan.FromSeconds(90)),
+            (topology.Ssh.UserName, topology.Ssh.HostKeyPolicy, topology.Ssh.ConnectTimeout));
         Assert.Equal(["~/.ssh/id_ed25519"], topology.Ssh.IdentityFile);
         Assert.Equal(new EtcdSshTarget("10.0.1.6", 2222, "ubuntu"), topology.Members[0].SshTarget);
         Assert.Equal(12380, topology.Members[1].PeerPort);
@@ -142,7 +144,9 @@ public sealed class TopologyFileTests
     [InlineData("extraArgs:\n  quota-backend-bytes: 8589934592\n  pre-vote: true\n")]
     [InlineData("extraArgs:\n- name: quota-backend-bytes\n  value: 8589934592\n- { name: pre-vote, value: true }\n")]
     public void Extra_arguments_are_a_mapping_or_a_list(string yaml)
-        => Assert.Equal(["quota-backend-bytes=8589934592", "pre-vote=true"], TopologyFile.Read(Head + yaml + Members, "f").ExtraArgs.Select(a => a.ToString()));
+        => Assert.Equal(
+            ["quota-backend-bytes=8589934592", "pre-vote=true"],
+            TopologyFile.Read(Head + yaml + Members, "f").ExtraArgs.Select(a => a.ToString()));
 
     [Fact]
     public void Deeply_nested_YAML_is_refused()
@@ -155,7 +159,11 @@ public sealed class TopologyFileTests
     [Fact]
     public void Any_text_is_read_or_refused_with_a_line_and_column()
     {
-        string[] pieces = [Head, Members, "members:", "\n", "  ", "- ", "name: a", ": ", "ssh", "{", "}", "[", "\"", "'", "#", "&a", "*a", "!", "|", ">", "\t", "---", "%", "?", "~", "1", "\0", "é"];
+        string[] pieces =
+        [
+            Head, Members, "members:", "\n", "  ", "- ", "name: a", ": ", "ssh", "{", "}", "[", "\"", "'", "#", "&a", "*a", "!", "|", ">",
+            "\t", "---", "%", "?", "~", "1", "\0", "é",
+        ];
         Gen<string> texts = Gen.Elements(pieces).ListOf().Select(string.Concat);
         Prop.ForAll(texts.ToArbitrary(), text =>
         {
@@ -196,7 +204,8 @@ public sealed class TopologyFileTests
         string yaml = TopologyFile.Write(topology);
         EtcdTopology again = TopologyFile.Read(yaml, "f");
 
-        Assert.Contains("ssh:\n  jumpHost:\n  - admin@bastion\n  - host: inner\n    identitiesOnly: true\nmembers:\n", yaml, StringComparison.Ordinal);
+        Assert.Contains(
+            "ssh:\n  jumpHost:\n  - admin@bastion\n  - host: inner\n    identitiesOnly: true\nmembers:\n", yaml, StringComparison.Ordinal);
         Assert.EndsWith("  ssh: ubuntu@10.0.0.6\n", yaml, StringComparison.Ordinal);
         Assert.Equal([new("admin@bastion"), new("inner") { IdentitiesOnly = true }], again.Ssh.JumpHost);
         Assert.True(TopologySecrets.AreIn(topology));
@@ -248,15 +257,21 @@ public sealed class TopologyFileTests
 
     private static Gen<EtcdTopology> Topologies()
     {
-        Gen<string> text = Gen.Elements("a", "infra0", "true", "no", "1", "1e3", "", " ", "a: b", "a #b", "x\ny", "fd00::", "é", "\U0001F600", "~", "'", "\"", "- a", "{}", "none0", "=", "2026-11-23", "\t");
+        Gen<string> text = Gen.Elements(
+            "a", "infra0", "true", "no", "1", "1e3", "", " ", "a: b", "a #b", "x\ny", "fd00::", "é", "\U0001F600", "~", "'", "\"",
+            "- a", "{}", "none0", "=", "2026-11-23", "\t");
         Gen<int?> port = Gen.Elements<int?>(null, 1, 2379, 65535);
-        Gen<TimeSpan?> time = Gen.Elements<TimeSpan?>(null, TimeSpan.FromSeconds(30), TimeSpan.FromMilliseconds(1500), TimeSpan.FromHours(1.5));
-        Gen<EtcdHostKeyPolicy?> policy = Gen.Elements<EtcdHostKeyPolicy?>(null, EtcdHostKeyPolicy.Strict, EtcdHostKeyPolicy.AcceptNew, EtcdHostKeyPolicy.Pinned);
+        Gen<TimeSpan?> time =
+            Gen.Elements<TimeSpan?>(null, TimeSpan.FromSeconds(30), TimeSpan.FromMilliseconds(1500), TimeSpan.FromHours(1.5));
+        Gen<EtcdHostKeyPolicy?> policy =
+            Gen.Elements<EtcdHostKeyPolicy?>(null, EtcdHostKeyPolicy.Strict, EtcdHostKeyPolicy.AcceptNew, EtcdHostKeyPolicy.Pinned);
         Gen<IReadOnlyList<string>> texts = text.ListOf().Select(l => (IReadOnlyList<string>)[.. l]);
-        Gen<IReadOnlyList<string>?> files = Gen.OneOf(Gen.Constant<IReadOnlyList<string>?>(null), texts.Select(t => (IReadOnlyList<string>?)t));
+        Gen<IReadOnlyList<string>?> files =
+            Gen.OneOf(Gen.Constant<IReadOnlyList<string>?>(null), texts.Select(t => (IReadOnlyList<string>?)t));
         Gen<string?> maybeText = Gen.OneOf(Gen.Constant<string?>(null), text.Select(t => (string?)t));
         Gen<IReadOnlyList<EtcdNameValue>> pairs =
-            (from name in text from value in text select new EtcdNameValue(name, value)).ListOf().Select(l => (IReadOnlyList<EtcdNameValue>)[.. l]);
+            (from name in text from value in text select new EtcdNameValue(name, value)).ListOf()
+                .Select(l => (IReadOnlyList<EtcdNameValue>)[.. l]);
         Gen<bool?> flag = Gen.Elements<bool?>(null, true, false);
         Gen<EtcdSudoMode?> sudo = Gen.Elements<EtcdSudoMode?>(null, EtcdSudoMode.Auto, EtcdSudoMode.Password);
         Gen<IReadOnlyList<EtcdSshTarget>?> hops = Gen.Elements<IReadOnlyList<EtcdSshTarget>?>(

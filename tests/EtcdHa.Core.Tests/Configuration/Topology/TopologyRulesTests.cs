@@ -127,15 +127,26 @@ public sealed class TopologyRulesTests
         Refused(t => t with { Members = [new("a", "10.0.0.6"), new("a", "10.0.0.7")] }, "MemberNameDuplicate");
         Refused(t => t with { Members = [new("a", "fd00::6"), new("b", "FD00:0::6")] }, "MemberAddressDuplicate");
         Refused(t => t with { Members = [new("a", "10.0.0.6") { ClientPort = 12379 }, new("b", "10.0.0.6")] }, "MemberAddressDuplicate");
-        Refused(t => t with { Members = [new("a", "10.0.0.6"), new("b", "10.0.0.7") { SshTarget = new("ubuntu@10.0.0.6") }] }, "MemberSshTargetDuplicate");
-        Refused(t => t with { Members = [new("a", "10.0.0.6") { SshTarget = new("Jump:2201") }, new("b", "10.0.0.7") { SshTarget = new("jump:2201") }] }, "MemberSshTargetDuplicate");
-        Accepted(t => t with { Members = [new("a", "10.0.0.6") { SshTarget = new("jump:2201") }, new("b", "10.0.0.7") { SshTarget = new("jump:2202") }] });
+        Refused(
+            t => t with { Members = [new("a", "10.0.0.6"), new("b", "10.0.0.7") { SshTarget = new("ubuntu@10.0.0.6") }] },
+            "MemberSshTargetDuplicate");
+        Refused(
+            t => t with
+            {
+                Members = [new("a", "10.0.0.6") { SshTarget = new("Jump:2201") }, new("b", "10.0.0.7") { SshTarget = new("jump:2201") }],
+            },
+            "MemberSshTargetDuplicate");
+        Accepted(t => t with
+        {
+            Members = [new("a", "10.0.0.6") { SshTarget = new("jump:2201") }, new("b", "10.0.0.7") { SshTarget = new("jump:2202") }],
+        });
     }
 
     [Fact]
     public void Fault28_Mixed_address_families_are_refused_with_both_members_named()
     {
-        EtcdTopologyException error = Refused(t => t with { Members = [new("a", "10.0.0.6"), new("b", "fd00::7")] }, "MemberAddressFamilyMixed");
+        EtcdTopologyException error =
+            Refused(t => t with { Members = [new("a", "10.0.0.6"), new("b", "fd00::7")] }, "MemberAddressFamilyMixed");
 
         Assert.Contains("a", error.Message, StringComparison.Ordinal);
         Assert.Contains("fd00::7", error.Message, StringComparison.Ordinal);
@@ -187,14 +198,19 @@ public sealed class TopologyRulesTests
 
     [Fact]
     public void The_error_for_an_unknown_version_lists_the_supported_versions() =>
-        Assert.Contains("1.31, 1.32, 1.33, 1.34, 1.35, 1.36", Refused(t => t with { KubernetesVersion = "v1.99.0" }, "KubernetesVersionUnsupported").RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains(
+            "1.31, 1.32, 1.33, 1.34, 1.35, 1.36",
+            Refused(t => t with { KubernetesVersion = "v1.99.0" }, "KubernetesVersionUnsupported").RecommendedAction,
+            StringComparison.Ordinal);
 
     [Fact]
     public void A_future_minor_version_with_an_image_tag_is_treated_like_the_newest_known_version()
     {
         Wording.Approve(Accepted(t => t with { KubernetesVersion = "v1.99.0", ImageTag = "3.7.0-0" }));
         EtcdTopology known = Samples.Guide("v1.37.1") with { ImageTag = "3.7.0-0" };
-        Assert.Equal(EtcdManifest.Write(known, known.Members[0]), EtcdManifest.Write(known with { KubernetesVersion = "v1.99.0" }, known.Members[0]));
+        Assert.Equal(
+            EtcdManifest.Write(known, known.Members[0]),
+            EtcdManifest.Write(known with { KubernetesVersion = "v1.99.0" }, known.Members[0]));
     }
 
     [Fact]
@@ -283,7 +299,8 @@ public sealed class TopologyRulesTests
     [InlineData("v1.31.14", "3.6.8-0")]
     [InlineData("v1.31.14", "3.4.30-0")]
     public void An_image_whose_etcd_knows_the_flags_passes(string version, string tag) =>
-        Assert.DoesNotContain(Accepted(t => t with { KubernetesVersion = version, ImageTag = tag }), w => w.Contains("tag", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            Accepted(t => t with { KubernetesVersion = version, ImageTag = tag }), w => w.Contains("tag", StringComparison.Ordinal));
 
     [Fact]
     public void A_tag_without_a_version_causes_a_warning_and_an_invalid_tag_or_repository_is_refused()
@@ -326,7 +343,11 @@ public sealed class TopologyRulesTests
 
     [Fact]
     public void The_SANs_of_the_kubeadm_golden_case_are_accepted() =>
-        Accepted(t => t with { ServerCertSans = ["infra0.example.com", "*.etcd.example.com", "192.168.5.5", "127.0.0.1", "localhost", "fd00::1"] });
+        Accepted(
+            t => t with
+            {
+                ServerCertSans = ["infra0.example.com", "*.etcd.example.com", "192.168.5.5", "127.0.0.1", "localhost", "fd00::1"],
+            });
 
     [Fact]
     public void Validity_must_be_positive_whole_seconds_and_a_leaf_must_not_outlast_its_CA()
@@ -336,13 +357,15 @@ public sealed class TopologyRulesTests
         Refused(t => t with { CertificateValidity = TimeSpan.FromMilliseconds(1500) }, "ValidityInvalid");
         Refused(t => t with { CaCertificateValidity = TimeSpan.MaxValue }, "ValidityInvalid");
         Refused(t => t with { CertificateValidity = TimeSpan.FromHours(87601) }, "ValidityInvalid");
-        Assert.Contains(Accepted(t => t with { CertificateValidity = TimeSpan.FromHours(8761) }), w => w.Contains("8760h", StringComparison.Ordinal));
+        Assert.Contains(
+            Accepted(t => t with { CertificateValidity = TimeSpan.FromHours(8761) }), w => w.Contains("8760h", StringComparison.Ordinal));
     }
 
     [Fact]
     public void ECDSA_P384_requires_Kubernetes_1_34()
     {
-        Refused(t => t with { KubernetesVersion = "v1.33.13", KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 }, "TopologyKeyAlgorithmUnsupported");
+        Refused(
+            t => t with { KubernetesVersion = "v1.33.13", KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 }, "TopologyKeyAlgorithmUnsupported");
         Accepted(t => t with { KubernetesVersion = "v1.34.0", KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP384 });
     }
 
@@ -379,10 +402,15 @@ public sealed class TopologyRulesTests
     [Fact]
     public void Extra_arguments_including_duplicates_are_accepted_unless_they_conflict()
     {
-        Accepted(t => t with { ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("wal-dir", "/var/lib/etcd/wal"), new("dup", "b"), new("dup", "")] });
+        Accepted(t => t with
+        {
+            ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("wal-dir", "/var/lib/etcd/wal"), new("dup", "b"), new("dup", "")],
+        });
         Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "http://0.0.0.0:2381")] });
         Refused(t => t with { MetricsPort = 2391, ExtraArgs = [new("listen-metrics-urls", "http://0.0.0.0:2381")] }, "ExtraArgConflict");
-        Assert.Contains(Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "https://[::]:2399")] }), w => w.Contains("probes", StringComparison.Ordinal));
+        Assert.Contains(
+            Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "https://[::]:2399")] }),
+            w => w.Contains("probes", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -425,7 +453,8 @@ public sealed class TopologyRulesTests
     [Fact]
     public void An_omitted_token_causes_a_warning_unless_it_will_be_generated()
     {
-        Assert.Contains(Accepted(t => t with { InitialClusterToken = null }), w => w.Contains("initial-cluster-token", StringComparison.Ordinal));
+        Assert.Contains(
+            Accepted(t => t with { InitialClusterToken = null }), w => w.Contains("initial-cluster-token", StringComparison.Ordinal));
         Assert.Empty(Accepted(t => t with { InitialClusterToken = null, IsTokenGenerated = true }));
     }
 
@@ -438,7 +467,10 @@ public sealed class TopologyRulesTests
     [InlineData(8, 2)]
     [InlineData(9, 1)]
     public void A_single_member_an_even_count_or_more_than_seven_members_cause_a_warning(int members, int warnings) =>
-        Assert.Equal(warnings, Accepted(t => t with { Members = [.. Enumerable.Range(1, members).Select(i => new EtcdMember($"m{i}", $"10.0.0.{i}"))] }).Count);
+        Assert.Equal(
+            warnings,
+            Accepted(
+                t => t with { Members = [.. Enumerable.Range(1, members).Select(i => new EtcdMember($"m{i}", $"10.0.0.{i}"))] }).Count);
 
     [Fact]
     public void A_topology_without_members_is_refused() => Refused(t => t with { Members = [] }, "TopologyHasNoMembers");
@@ -447,7 +479,9 @@ public sealed class TopologyRulesTests
     public void A_zero_or_negative_SSH_timeout_is_refused()
     {
         Refused(t => t with { Ssh = new() { ConnectTimeout = TimeSpan.Zero } }, "TimeoutInvalid");
-        RefusedMember(new("infra0", "10.0.0.6") { SshTarget = new EtcdSshTarget("h") { ConnectTimeout = TimeSpan.FromSeconds(-1) } }, "TimeoutInvalid");
+        RefusedMember(
+            new("infra0", "10.0.0.6") { SshTarget = new EtcdSshTarget("h") { ConnectTimeout = TimeSpan.FromSeconds(-1) } },
+            "TimeoutInvalid");
     }
 
     [Theory]
@@ -456,7 +490,9 @@ public sealed class TopologyRulesTests
     [InlineData("http://127.0.0.1:2381/metrics")]
     [InlineData("127.0.0.1:2381")]
     public void A_metrics_URL_that_stops_etcd_from_starting_causes_a_warning(string url)
-        => Assert.Contains(Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381," + url)] }), w => w.Contains($"'{url}'", StringComparison.Ordinal));
+        => Assert.Contains(
+            Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381," + url)] }),
+            w => w.Contains($"'{url}'", StringComparison.Ordinal));
 
     [Theory]
     [InlineData("PortDuplicate", "listen-metrics-urls", "http://10.0.0.6:2379")]
@@ -467,7 +503,8 @@ public sealed class TopologyRulesTests
     [InlineData("ExtraArgUnsupported", "enable-v2", "true")]
     public void An_invalid_argument_of_a_member_is_refused_with_the_member_name(string errorId, string name, string value)
     {
-        EtcdTopologyException error = Refused(t => t with { Members = [t.Members[0] with { ExtraArgs = [new(name, value)] }, .. t.Members.Skip(1)] }, errorId);
+        EtcdTopologyException error =
+            Refused(t => t with { Members = [t.Members[0] with { ExtraArgs = [new(name, value)] }, .. t.Members.Skip(1)] }, errorId);
 
         Assert.Contains("infra0", error.Message, StringComparison.Ordinal);
     }
@@ -476,12 +513,20 @@ public sealed class TopologyRulesTests
     public void Member_arguments_are_validated_together_with_the_topology_settings()
     {
         Func<EtcdTopology, EtcdTopology> With(EtcdMember own) => t => t with { Members = [own, .. t.Members.Skip(1)] };
-        EtcdMember member = new("infra0", "10.0.0.6") { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381,http://10.0.0.6:2381")] };
+        EtcdMember member =
+            new("infra0", "10.0.0.6") { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381,http://10.0.0.6:2381")] };
         Assert.Empty(Accepted(With(member)));
         Assert.Empty(Accepted(t => With(member)(t) with { MetricsPort = 2391 }));
         Refused(With(member with { MetricsPort = 2391 }), "ExtraArgConflict");
-        Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("ETCD_LOG_LEVEL", "debug")] })(t) with { ExtraArgs = [new("log-level", "info")] }, "ExtraEnvShadowed");
-        Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("A", "1")] })(t) with { KubeadmApiVersion = "v1beta3" }, "KubeadmApiFieldUnsupported");
+        Refused(
+            t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("ETCD_LOG_LEVEL", "debug")] })(t) with
+            {
+                ExtraArgs = [new("log-level", "info")],
+            },
+            "ExtraEnvShadowed");
+        Refused(
+            t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("A", "1")] })(t) with { KubeadmApiVersion = "v1beta3" },
+            "KubeadmApiFieldUnsupported");
         Wording.Approve(Accepted(With(new("infra0", "10.0.0.6") { ExtraArgs = [new("heartbeat-interval", "fast")] })));
     }
 
@@ -493,14 +538,25 @@ public sealed class TopologyRulesTests
         EtcdTopology Twice(EtcdTopology topology) => topology with
         {
             KubernetesVersion = version,
-            ExtraArgs = [new("heartbeat-interval", "250"), new("election-timeout", "5000"), new("heartbeat-interval", "100"), new("feature-gates", "A=true"), new("feature-gates", "B=true")],
+            ExtraArgs =
+            [
+                new("heartbeat-interval", "250"),
+                new("election-timeout", "5000"),
+                new("heartbeat-interval", "100"),
+                new("feature-gates", "A=true"),
+                new("feature-gates", "B=true"),
+            ],
         };
 
-        string warning = Assert.Single(Accepted(t => Twice(t) with { ImageTag = "3.6.8-0" }), w => w.Contains($"'{taken}'", StringComparison.Ordinal));
+        string warning = Assert.Single(
+            Accepted(t => Twice(t) with { ImageTag = "3.6.8-0" }), w => w.Contains($"'{taken}'", StringComparison.Ordinal));
 
         Wording.Approve(warning);
         Assert.EndsWith($"'{other}'.", warning, StringComparison.Ordinal);
-        Assert.Equal($"--heartbeat-interval={taken}", EtcdPodSpec.Of(KubeadmEtcdConfig.Of(Twice(Samples.Guide()), Samples.Guide().Members[0])).Command.Last(a => a.Contains("heartbeat", StringComparison.Ordinal)));
+        Assert.Equal(
+            $"--heartbeat-interval={taken}",
+            EtcdPodSpec.Of(KubeadmEtcdConfig.Of(Twice(Samples.Guide()), Samples.Guide().Members[0]))
+                .Command.Last(a => a.Contains("heartbeat", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -509,7 +565,9 @@ public sealed class TopologyRulesTests
     [InlineData(false, "heartbeat-interval", "200")]
     public void Heartbeat_and_election_timers_that_etcd_rejects_cause_a_warning(bool isWarned, string name, string value)
         => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] })
-            .Any(w => w.Contains("election-timeout", StringComparison.Ordinal) && w.Contains("heartbeat-interval", StringComparison.Ordinal)));
+            .Any(
+                w => w.Contains("election-timeout", StringComparison.Ordinal)
+                    && w.Contains("heartbeat-interval", StringComparison.Ordinal)));
 
     private static EtcdTopologyException Refused(Func<EtcdTopology, EtcdTopology> change, string errorId)
     {
@@ -527,7 +585,9 @@ public sealed class TopologyRulesTests
     [InlineData("heartbeat-interval", "fast", true)]
     [InlineData("heartbeat-interval", "100", false)]
     public void An_invalid_or_implausible_number_in_an_extra_argument_causes_a_warning(string name, string value, bool isWarned)
-        => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] }).Any(w => w.Contains($"{name}={value}", StringComparison.Ordinal)));
+        => Assert.Equal(
+            isWarned,
+            Accepted(t => t with { ExtraArgs = [new(name, value)] }).Any(w => w.Contains($"{name}={value}", StringComparison.Ordinal)));
 
     private static EtcdTopologyException RefusedMember(EtcdMember member, string errorId)
     {

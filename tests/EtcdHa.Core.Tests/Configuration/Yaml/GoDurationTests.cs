@@ -97,7 +97,8 @@ public sealed class GoDurationTests
     [InlineData(315_360_000_000_000, "8760h")]
     [InlineData(54_000_000_001, "1h30m0.0000001s")]
     [InlineData(-15_000_000, "-1.5s")]
-    public void A_duration_is_formatted_without_zero_units(long ticks, string text) => Assert.Equal(text, GoDuration.Format(TimeSpan.FromTicks(ticks)));
+    public void A_duration_is_formatted_without_zero_units(long ticks, string text)
+        => Assert.Equal(text, GoDuration.Format(TimeSpan.FromTicks(ticks)));
 
     [Fact]
     public void Every_duration_in_the_range_of_Go_survives_a_round_trip()
@@ -109,6 +110,8 @@ public sealed class GoDurationTests
             from useHigh in Gen.Elements(true, false)
             select TimeSpan.FromDays(useHigh ? high : 0) + TimeSpan.FromTicks(low % 864_000_000 * unit);
         Gen<TimeSpan> held = durations.Where(d => d.Duration() <= GoDuration.Max);
-        FsCheck.Check.One(Config.QuickThrowOnFailure.WithMaxTest(500).WithReplay(20261124UL, 3UL), Prop.ForAll(held.ToArbitrary(), value => GoDuration.TryParse(GoDuration.Format(value), out TimeSpan again) && again == value));
+        FsCheck.Check.One(
+            Config.QuickThrowOnFailure.WithMaxTest(500).WithReplay(20261124UL, 3UL),
+            Prop.ForAll(held.ToArbitrary(), value => GoDuration.TryParse(GoDuration.Format(value), out TimeSpan again) && again == value));
     }
 }

@@ -117,7 +117,8 @@ public sealed class GoYamlScalarTests
     [Fact]
     public void Any_value_is_read_back_unchanged()
     {
-        Gen<string> texts = Gen.Elements("word", new string('x', 40), " ", "  ", ": ", " #", "\n", "'", "\"", "\\", "-", "1", ".", "é", "\t", "~", "?", "%", "{")
+        Gen<string> texts = Gen.Elements(
+            "word", new string('x', 40), " ", "  ", ": ", " #", "\n", "'", "\"", "\\", "-", "1", ".", "é", "\t", "~", "?", "%", "{")
             .ListOf().Select(string.Concat);
         Prop.ForAll(texts.ToArbitrary(), value =>
         {

@@ -41,7 +41,9 @@ public sealed class ExternalConfigWriterTests
         var stream = new YamlStream();
         stream.Load(new StringReader(config.Content));
         var endpoints = (YamlSequenceNode)stream.Documents[0].RootNode["etcd"]["external"]["endpoints"];
-        Assert.Equal(["https://[fd00:10::6]:2379", "https://[fd00:10::7]:2379", "https://[fd00:10::8]:2379"], endpoints.Select(e => ((YamlScalarNode)e).Value));
+        Assert.Equal(
+            ["https://[fd00:10::6]:2379", "https://[fd00:10::7]:2379", "https://[fd00:10::8]:2379"],
+            endpoints.Select(e => ((YamlScalarNode)e).Value));
         Assert.Equal(endpoints.Select(e => ((YamlScalarNode)e).Value), config.Endpoints);
     }
 
@@ -55,11 +57,14 @@ public sealed class ExternalConfigWriterTests
     public void An_unusable_version_or_path_is_refused(string version, string? api, string caFile, string errorId)
     {
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() =>
-            ExternalConfigWriter.Write(Samples.Guide(), version, api, caFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile));
+            ExternalConfigWriter.Write(
+                Samples.Guide(), version, api, caFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile));
 
         Assert.Equal(errorId, error.ErrorId);
     }
 
     private static EtcdExternalConfig Write(EtcdTopology topology, string version, string? api = null) =>
-        ExternalConfigWriter.Write(topology, version, api, ExternalConfigWriter.DefaultCaFile, ExternalConfigWriter.DefaultCertFile, ExternalConfigWriter.DefaultKeyFile);
+        ExternalConfigWriter.Write(
+            topology, version, api, ExternalConfigWriter.DefaultCaFile, ExternalConfigWriter.DefaultCertFile,
+            ExternalConfigWriter.DefaultKeyFile);
 }

@@ -57,7 +57,8 @@ public sealed class KubeadmConfigImportTests
         catch (EtcdTopologyException e)
         {
             // A topology cannot have two URLs for one listener, a variable that shadows a flag, or an image that does not start.
-            Assert.Contains(e.ErrorId, new[] { "KubeadmConfigValueUnsupported", "ExtraEnvShadowed", "ImageTagIncompatible", "ExtraArgConflict" });
+            Assert.Contains(
+                e.ErrorId, new[] { "KubeadmConfigValueUnsupported", "ExtraEnvShadowed", "ImageTagIncompatible", "ExtraArgConflict" });
         }
     }
 
@@ -67,16 +68,17 @@ public sealed class KubeadmConfigImportTests
     [InlineData("v1.30.14", "v1beta3")]
     [InlineData("v1.36.3", "v1beta3")]
     [InlineData("v1.36.3", "v1beta4")]
-    public void A_topology_survives_a_round_trip_in_every_API_version(string version, string api) => Prop.ForAll(Topologies(version, api).ToArbitrary(), topology =>
-    {
-        EtcdTopology valid = TopologyRules.Validate(topology).Topology;
-        string[] written = [.. valid.Members.Select(m => KubeadmConfigWriter.Write(valid, m))];
+    public void A_topology_survives_a_round_trip_in_every_API_version(string version, string api)
+        => Prop.ForAll(Topologies(version, api).ToArbitrary(), topology =>
+        {
+            EtcdTopology valid = TopologyRules.Validate(topology).Topology;
+            string[] written = [.. valid.Members.Select(m => KubeadmConfigWriter.Write(valid, m))];
 
-        EtcdTopology again = Read(written).Topology;
+            EtcdTopology again = Read(written).Topology;
 
-        Assert.Equal(written, again.Members.Select(m => KubeadmConfigWriter.Write(again, m)));
-        Assert.Equal(TopologyFile.Write(valid), TopologyFile.Write(again));
-    }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(100)));
+            Assert.Equal(written, again.Members.Select(m => KubeadmConfigWriter.Write(again, m)));
+            Assert.Equal(TopologyFile.Write(valid), TopologyFile.Write(again));
+        }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(100)));
 
     [Soak]
     [Theory]
@@ -85,7 +87,8 @@ public sealed class KubeadmConfigImportTests
     [InlineData("v1.30.14", "v1beta3")]
     [InlineData("v1.36.3", "v1beta3")]
     [InlineData("v1.36.3", "v1beta4")]
-    public void Many_topologies_survive_a_round_trip_in_every_API_version(string version, string api) => A_topology_survives_a_round_trip_in_every_API_version(version, api);
+    public void Many_topologies_survive_a_round_trip_in_every_API_version(string version, string api)
+        => A_topology_survives_a_round_trip_in_every_API_version(version, api);
 
     [Theory]
     [InlineData("value: new", "value: existing")]
@@ -120,12 +123,14 @@ public sealed class KubeadmConfigImportTests
     [InlineData("v1.30.14", "v1beta3")]
     public void Arguments_that_differ_between_members_are_imported_per_member(string version, string api)
     {
-        string[] files = [.. Enumerable.Range(0, 3).Select(i => File(version, api, i, $"http://127.0.0.1:2381,http://10.0.0.{6 + i}:2381"))];
+        string[] files =
+            [.. Enumerable.Range(0, 3).Select(i => File(version, api, i, $"http://127.0.0.1:2381,http://10.0.0.{6 + i}:2381"))];
 
         EtcdTopology read = Read(files).Topology;
 
         Assert.Equal([new("quota-backend-bytes", "8589934592")], read.ExtraArgs);
-        Assert.All(read.Members, m => Assert.Equal([new("listen-metrics-urls", $"http://127.0.0.1:2381,http://{m.Address}:2381")], m.ExtraArgs));
+        Assert.All(
+            read.Members, m => Assert.Equal([new("listen-metrics-urls", $"http://127.0.0.1:2381,http://{m.Address}:2381")], m.ExtraArgs));
         Assert.Equal(files, read.Members.Select(m => KubeadmConfigWriter.Write(read, m)));
         Assert.Equal(TopologyFile.Write(read), TopologyFile.Write(TopologyFile.Read(TopologyFile.Write(read), "f")));
     }
@@ -143,21 +148,27 @@ public sealed class KubeadmConfigImportTests
     public void A_common_metrics_port_is_imported_alongside_the_metrics_URLs_of_one_member()
     {
         EtcdTopology read = Read(
-            File("v1.36.3", "v1beta4", 0, "http://127.0.0.1:2391"), File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381,http://10.0.0.7:2381"), File("v1.36.3", "v1beta4", 2, "http://127.0.0.1:2391")).Topology;
+            File("v1.36.3", "v1beta4", 0, "http://127.0.0.1:2391"),
+            File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381,http://10.0.0.7:2381"),
+            File("v1.36.3", "v1beta4", 2, "http://127.0.0.1:2391")).Topology;
 
         Assert.Equal(2391, read.MetricsPort);
-        Assert.Equal(["http://127.0.0.1:2391", "http://127.0.0.1:2381", "http://127.0.0.1:2391"], read.Members.Select(m => m.MetricsUrl(read)));
+        Assert.Equal(
+            ["http://127.0.0.1:2391", "http://127.0.0.1:2381", "http://127.0.0.1:2391"], read.Members.Select(m => m.MetricsUrl(read)));
     }
 
     [Fact]
     public void An_argument_given_twice_is_read_with_a_warning()
     {
-        string text = File("v1.36.3", "v1beta4", 0, "http://127.0.0.1:2381\n        - name: listen-metrics-urls\n          value: http://127.0.0.1:2391");
+        string text = File(
+            "v1.36.3", "v1beta4", 0, "http://127.0.0.1:2381\n        - name: listen-metrics-urls\n          value: http://127.0.0.1:2391");
 
         ValidatedTopology read = Read(text);
 
         Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, read.Topology.Members[0]));
-        Assert.Contains(read.Warnings, w => w.Contains("etcd uses 'http://127.0.0.1:2391'. Ignored values: 'http://127.0.0.1:2381'", StringComparison.Ordinal));
+        Assert.Contains(
+            read.Warnings,
+            w => w.Contains("etcd uses 'http://127.0.0.1:2391'. Ignored values: 'http://127.0.0.1:2381'", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -165,7 +176,11 @@ public sealed class KubeadmConfigImportTests
     {
         EtcdTopology topology = TopologyRules.Validate(Samples.Guide() with
         {
-            Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7") { ClientPort = 3379, PeerPort = 3380, MetricsPort = 3381, ServerCertSans = ["b.example.com"] }],
+            Members =
+            [
+                new("infra0", "10.0.0.6"),
+                new("infra1", "10.0.0.7") { ClientPort = 3379, PeerPort = 3380, MetricsPort = 3381, ServerCertSans = ["b.example.com"] },
+            ],
         }).Topology;
 
         EtcdTopology again = Read([.. topology.Members.Select(m => KubeadmConfigWriter.Write(topology, m))]).Topology;
@@ -180,7 +195,8 @@ public sealed class KubeadmConfigImportTests
     {
         EtcdTopology topology = TopologyRules.Validate(Samples.Guide("v1.20.2") with { KubeadmApiVersion = api }).Topology;
 
-        ValidatedTopology read = Read([.. topology.Members.Select(m => KubeadmConfigWriter.Write(topology, m, clusterConfigurationOnly: true))]);
+        ValidatedTopology read =
+            Read([.. topology.Members.Select(m => KubeadmConfigWriter.Write(topology, m, clusterConfigurationOnly: true))]);
 
         Assert.Equal(TopologyFile.Write(topology), TopologyFile.Write(read.Topology));
         Assert.Contains(read.Warnings, w => w.Contains("website#31287", StringComparison.Ordinal));
@@ -208,13 +224,16 @@ public sealed class KubeadmConfigImportTests
 
         Assert.Equal(3, Read(text.Replace("10.0.0.8:2380", "10.0.0.8:2380,", StringComparison.Ordinal)).Topology.Members.Count);
         Assert.Contains(
-            "blank", Refused("KubeadmConfigValueUnsupported", text.Replace(",infra1", ", infra1", StringComparison.Ordinal)).RecommendedAction, StringComparison.Ordinal);
+            "blank",
+            Refused("KubeadmConfigValueUnsupported", text.Replace(",infra1", ", infra1", StringComparison.Ordinal)).RecommendedAction,
+            StringComparison.Ordinal);
     }
 
     [Fact]
     public void Another_Kubernetes_version_upgrades_an_old_file_to_a_supported_API_version()
     {
-        ValidatedTopology read = KubeadmConfigImport.Read([new("a.yaml", Golden.Text("kubeadm-1.20.2/old-v1beta1/config.yaml"))], "v1.36.3");
+        ValidatedTopology read =
+            KubeadmConfigImport.Read([new("a.yaml", Golden.Text("kubeadm-1.20.2/old-v1beta1/config.yaml"))], "v1.36.3");
 
         Assert.Equal("v1beta4", read.Topology.KubeadmApiVersion);
         Wording.Approve(read.Warnings);
@@ -240,17 +259,26 @@ public sealed class KubeadmConfigImportTests
         string old = File("v1.30.14", "v1beta3", 0, "http://127.0.0.1:2381");
         KubeadmConfigText[] files = [new("old.yaml", old), new("new.yaml", File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381"))];
 
-        Assert.Contains("-KubernetesVersion", Refused("KubeadmConfigConflict", [.. files.Select(f => f.Text)]).RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains(
+            "-KubernetesVersion",
+            Refused("KubeadmConfigConflict", [.. files.Select(f => f.Text)]).RecommendedAction,
+            StringComparison.Ordinal);
         Assert.Equal("v1.36.3", KubeadmConfigImport.Read(files, "v1.36.3").Topology.KubernetesVersion);
     }
 
     [Theory]
     [InlineData("10.0.0.6:2380,infra1", "10.0.0.6:2380, infra1", "KubeadmConfigValueUnsupported")]
-    [InlineData("initial-cluster\n          value: infra0=https://10.0.0.6:2380", "initial-cluster\n          value: infra0=http://10.0.0.6:2380", "KubeadmConfigValueUnsupported")]
+    [InlineData(
+        "initial-cluster\n          value: infra0=https://10.0.0.6:2380",
+        "initial-cluster\n          value: infra0=http://10.0.0.6:2380",
+        "KubeadmConfigValueUnsupported")]
     [InlineData("infra1=https://10.0.0.7:2380", "infra1=https://etcd1.example.com:2380", "KubeadmConfigMemberAddressUnknown")]
     [InlineData("infra1=https://10.0.0.7:2380", "infra0=https://10.0.0.7:2380", "KubeadmConfigValueUnsupported")]
     [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 10.0.0.5", "KubeadmConfigValueUnsupported")]
-    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2390", "ExtraArgConflict")]
+    [InlineData(
+        "listen-peer-urls\n          value: https://10.0.0.6:2380",
+        "listen-peer-urls\n          value: https://0.0.0.0:2390",
+        "ExtraArgConflict")]
     [InlineData("value: infra0\n", "value: other\n", "KubeadmConfigValueUnsupported")]
     [InlineData("    name: infra0\nlocal", "    name: infra9\nlocal", "KubeadmConfigMemberNotInCluster")]
     [InlineData("kubernetesVersion: v1.36.3\n", "", "KubeadmConfigVersionMissing")]
@@ -315,7 +343,11 @@ public sealed class KubeadmConfigImportTests
     // A member's configuration from the kubeadm guide, with a quota and the given metrics URLs.
     private static string File(string version, string api, int member, string urls)
     {
-        EtcdTopology topology = Samples.Guide(version) with { KubeadmApiVersion = api, ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("listen-metrics-urls", "URLS")] };
+        EtcdTopology topology = Samples.Guide(version) with
+        {
+            KubeadmApiVersion = api,
+            ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("listen-metrics-urls", "URLS")],
+        };
         return KubeadmConfigWriter.Write(topology, topology.Members[member]).Replace("URLS", urls, StringComparison.Ordinal);
     }
 
@@ -343,9 +375,12 @@ public sealed class KubeadmConfigImportTests
             from repository in Gen.Elements(null, "registry.example.com:5000/k8s")
             from timeout in Gen.Elements(4, 10)
             from argument in Gen.Elements("", "1e3", "yes", "a: b #c", "two\nlines", "\u00e4")
-            from algorithm in isNew ? Gen.Elements(EtcdKeyAlgorithm.Rsa2048, EtcdKeyAlgorithm.EcdsaP256) : Gen.Constant(EtcdKeyAlgorithm.Rsa2048)
+            from algorithm in
+                isNew ? Gen.Elements(EtcdKeyAlgorithm.Rsa2048, EtcdKeyAlgorithm.EcdsaP256) : Gen.Constant(EtcdKeyAlgorithm.Rsa2048)
             from leaf in isNew ? Gen.Elements(8760, 100) : Gen.Constant(8760)
-            from environment in isNew ? Gen.Elements<EtcdEnvironmentVariable[]>([], [new("GOMAXPROCS", "2"), new() { Name = "IP", FieldPath = "status.podIP" }]) : Gen.Constant<EtcdEnvironmentVariable[]>([])
+            from environment in isNew
+                ? Gen.Elements<EtcdEnvironmentVariable[]>([], [new("GOMAXPROCS", "2"), new() { Name = "IP", FieldPath = "status.podIP" }])
+                : Gen.Constant<EtcdEnvironmentVariable[]>([])
             let address = isIPv6 ? "fd00:10::" : "10.0.0."
             select new EtcdTopology
             {

@@ -42,7 +42,8 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Fact]
-    public void The_list_of_golden_cases_includes_a_known_case() => Assert.Contains(GoldenCase.Readable, row => row.Data == "kubeadm-1.36.3/infra0");
+    public void The_list_of_golden_cases_includes_a_known_case()
+        => Assert.Contains(GoldenCase.Readable, row => row.Data == "kubeadm-1.36.3/infra0");
 
     [Theory]
     [MemberData(nameof(GoldenCase.Readable), MemberType = typeof(GoldenCase))]
@@ -91,7 +92,8 @@ public sealed class KubeadmConfigReaderTests
     [Fact]
     public void The_last_of_duplicate_environment_variables_wins_with_a_warning()
     {
-        KubeadmConfigFile file = KubeadmConfigReader.Read(Cluster + "etcd: { local: { extraEnvs: [{ name: A, value: x }, { name: B, value: w }, { name: A, value: z }] } }", "f");
+        KubeadmConfigFile file = KubeadmConfigReader.Read(
+            Cluster + "etcd: { local: { extraEnvs: [{ name: A, value: x }, { name: B, value: w }, { name: A, value: z }] } }", "f");
 
         Assert.Equal(["A=z", "B=w"], file.Config.ExtraEnvs.Select(e => e.ToString()));
         Wording.Approve(Assert.Single(file.Warnings));
@@ -121,8 +123,14 @@ public sealed class KubeadmConfigReaderTests
     [InlineData("apiServer:\n  timeoutForControlPlane: 4m\n", "TopologyFileFieldUnknown", 4)]
     [InlineData("etcd: [\n", "TopologyFileSyntaxInvalid", null)]
     [InlineData("etcd:\n  external:\n    endpoints: [https://10.0.0.6:2379]\n", "KubeadmConfigExternalEtcd", 5)]
-    [InlineData("etcd:\n  local:\n    extraEnvs:\n    - name: A\n      valueFrom:\n        secretKeyRef: {name: s, key: k}\n", "ExtraEnvSourceUnsupported", 8)]
-    [InlineData("etcd:\n  local:\n    extraEnvs:\n    - name: A\n      valueFrom:\n        configMapKeyRef: {name: s, key: k}\n", "ExtraEnvSourceUnsupported", 8)]
+    [InlineData(
+        "etcd:\n  local:\n    extraEnvs:\n    - name: A\n      valueFrom:\n        secretKeyRef: {name: s, key: k}\n",
+        "ExtraEnvSourceUnsupported",
+        8)]
+    [InlineData(
+        "etcd:\n  local:\n    extraEnvs:\n    - name: A\n      valueFrom:\n        configMapKeyRef: {name: s, key: k}\n",
+        "ExtraEnvSourceUnsupported",
+        8)]
     [InlineData("etcd:\n  local:\n    extraEnvs:\n    - name: A\n      valueFrom: {}\n", "TopologyFileFieldMissing", 7)]
     [InlineData("---\napiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\n", "KubeadmConfigKindDuplicate", 4)]
     [InlineData("---\napiVersion: kubeadm.k8s.io/v1beta3\nkind: InitConfiguration\n", "KubeadmConfigApiVersionsMixed", 4)]
@@ -142,7 +150,8 @@ public sealed class KubeadmConfigReaderTests
     [InlineData("v1alpha3", "v1.14")]
     public void An_unsupported_old_API_version_is_refused_with_the_kubeadm_migration_command(string api, string kubeadm)
     {
-        EtcdTopologyException error = Refused($"apiVersion: kubeadm.k8s.io/{api}\nkind: ClusterConfiguration\n", "KubeadmConfigApiVersionTooOld");
+        EtcdTopologyException error =
+            Refused($"apiVersion: kubeadm.k8s.io/{api}\nkind: ClusterConfiguration\n", "KubeadmConfigApiVersionTooOld");
 
         Wording.Mentions(error.RecommendedAction, $"kubeadm {kubeadm}", "'kubeadm config migrate");
     }
@@ -210,7 +219,9 @@ public sealed class KubeadmConfigReaderTests
         const string Old = "apiVersion: kubeadm.k8s.io/v1beta2\nkind: ClusterConfiguration\napiServer:\n  timeoutForControlPlane: 10m30s\n";
 
         Assert.Equal(new TimeSpan(0, 10, 30), KubeadmConfigReader.Read(Old, "config.yaml").Config.HealthCheckTimeout);
-        Assert.Equal(new TimeSpan(0, 10, 30), KubeadmConfigReader.Read(Golden.Text("kubeadm-1.36.3/timeouts/config.yaml"), "config.yaml").Config.HealthCheckTimeout);
+        Assert.Equal(
+            new TimeSpan(0, 10, 30),
+            KubeadmConfigReader.Read(Golden.Text("kubeadm-1.36.3/timeouts/config.yaml"), "config.yaml").Config.HealthCheckTimeout);
     }
 
     [Fact]
@@ -219,7 +230,11 @@ public sealed class KubeadmConfigReaderTests
         KubeadmEtcdConfig config = KubeadmConfigReader.Read(Golden.Text("kubeadm-1.36.3/extra-envs/config.yaml"), "config.yaml").Config;
 
         Assert.Equal(
-            [new("ETCD_LOG_LEVEL", "debug"), new("ETCD_QUOTA_BACKEND_BYTES", "8589934592"), new() { Name = "FROM_FIELD", FieldPath = "status.podIP" }],
+            [
+                new("ETCD_LOG_LEVEL", "debug"),
+                new("ETCD_QUOTA_BACKEND_BYTES", "8589934592"),
+                new() { Name = "FROM_FIELD", FieldPath = "status.podIP" },
+            ],
             config.ExtraEnvs);
     }
 

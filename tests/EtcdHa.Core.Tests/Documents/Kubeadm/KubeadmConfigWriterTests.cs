@@ -18,7 +18,8 @@ public sealed class KubeadmConfigWriterTests
     {
         EtcdTopology topology = Samples.Guide("v" + version);
 
-        Assert.Equal(Golden.Text($"kubeadm-{version}/infra{member}/config.yaml"), KubeadmConfigWriter.Write(topology, topology.Members[member]));
+        Assert.Equal(
+            Golden.Text($"kubeadm-{version}/infra{member}/config.yaml"), KubeadmConfigWriter.Write(topology, topology.Members[member]));
     }
 
     [Fact]
@@ -140,7 +141,9 @@ public sealed class KubeadmConfigWriterTests
     public void Any_argument_value_is_read_back_unchanged()
     {
         Gen<string> anyText = Gen.Choose(0, 0x24FF).Where(c => c is not 0xFEFF).Select(c => (char)c).ListOf().Select(string.Concat);
-        Gen<string> nastyText = Gen.Elements("'", "\"", ": ", " #", "\n", " ", "-", "?", "{", "]", "a", "0", ".", "~", "%", "\\", "\t", "--- ").ListOf().Select(string.Concat);
+        Gen<string> nastyText = Gen.Elements(
+            "'", "\"", ": ", " #", "\n", " ", "-", "?", "{", "]", "a", "0", ".", "~", "%", "\\", "\t", "--- ")
+            .ListOf().Select(string.Concat);
         Prop.ForAll(Gen.OneOf(anyText, nastyText).ToArbitrary(), value => value == ExtraArgument(Write(value)))
             .QuickCheckThrowOnFailure();
     }
@@ -178,7 +181,8 @@ public sealed class KubeadmConfigWriterTests
     {
         EtcdTopology topology = Samples.Guide(version);
 
-        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => KubeadmConfigWriter.Write(topology, topology.Members[0], clusterConfigurationOnly: true));
+        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(
+            () => KubeadmConfigWriter.Write(topology, topology.Members[0], clusterConfigurationOnly: true));
 
         Assert.Equal("ClusterConfigurationOnlyUnsupported", error.ErrorId);
     }

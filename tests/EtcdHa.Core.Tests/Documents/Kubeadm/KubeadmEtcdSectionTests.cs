@@ -9,7 +9,9 @@ public sealed class KubeadmEtcdSectionTests
 
     [Theory]
     [InlineData("etcd:\n  local:\n    dataDir: /var/lib/etcd\n")]
-    [InlineData("etcd:\n  local:\n    extraArgs:\n    - name: quota-backend-bytes\n      value: \"8589934592\"\n    serverCertSANs:\n    - etcd.example\n")]
+    [InlineData(
+        "etcd:\n  local:\n    extraArgs:\n    - name: quota-backend-bytes\n      value: \"8589934592\"\n"
+        + "    serverCertSANs:\n    - etcd.example\n")]
     [InlineData("etcd:\n  local: {}\n")]
     [InlineData("")]
     public void The_local_section_becomes_external_and_can_be_restored(string local)

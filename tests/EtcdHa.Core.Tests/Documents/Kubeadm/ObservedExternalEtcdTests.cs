@@ -36,8 +36,12 @@ public sealed class ObservedExternalEtcdTests
     [Fact]
     public void HTTP_endpoints_are_replaced_only_if_they_equal_the_old_endpoints()
     {
-        string same = Text.Replace("    keyFile", "    httpEndpoints:\n    - https://10.0.0.6:2379\n    - https://10.0.0.7:2379\n    keyFile", StringComparison.Ordinal);
-        string other = Text.Replace("    keyFile", "    httpEndpoints:\n    - https://10.0.0.6:2378\n    keyFile", StringComparison.Ordinal);
+        string same = Text.Replace(
+            "    keyFile",
+            "    httpEndpoints:\n    - https://10.0.0.6:2379\n    - https://10.0.0.7:2379\n    keyFile",
+            StringComparison.Ordinal);
+        string other = Text.Replace(
+            "    keyFile", "    httpEndpoints:\n    - https://10.0.0.6:2378\n    keyFile", StringComparison.Ordinal);
 
         Assert.Equal(2, ObservedExternalEtcd.With(same, "it", New)!.Split("10.0.0.8").Length - 1);
         Assert.Contains("10.0.0.6:2378", ObservedExternalEtcd.With(other, "it", New), StringComparison.Ordinal);

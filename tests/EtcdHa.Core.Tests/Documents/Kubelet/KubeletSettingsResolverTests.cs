@@ -4,7 +4,8 @@ namespace EtcdHa.Core.Tests.Documents.Kubelet;
 
 public sealed class KubeletSettingsResolverTests
 {
-    private static readonly ObservedRuntime Containerd = new(EtcdContainerRuntime.Containerd, "/run/containerd/containerd.sock", "systemd", new Version(1, 7, 2));
+    private static readonly ObservedRuntime Containerd =
+        new(EtcdContainerRuntime.Containerd, "/run/containerd/containerd.sock", "systemd", new Version(1, 7, 2));
     private static readonly ObservedRuntime DisabledContainerd = Containerd with { ServesCri = false };
     private static readonly ObservedRuntime CriO = new(EtcdContainerRuntime.CriO, "/var/run/crio/crio.sock", "cgroupfs");
     private static readonly ObservedRuntime Docker = new(EtcdContainerRuntime.Docker, "/var/run/docker.sock", "cgroupfs");
@@ -44,7 +45,12 @@ public sealed class KubeletSettingsResolverTests
     {
         var options = new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115);
         Assert.Equal(
-            ["--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests", "--cgroup-driver=cgroupfs", "--container-runtime-endpoint=unix:///var/run/crio/crio.sock"],
+            [
+                "--address=127.0.0.1",
+                "--pod-manifest-path=/etc/kubernetes/manifests",
+                "--cgroup-driver=cgroupfs",
+                "--container-runtime-endpoint=unix:///var/run/crio/crio.sock",
+            ],
             KubeletFiles.Arguments(options, Decide(options, "v1.36.3", CriO)));
     }
 
@@ -54,7 +60,9 @@ public sealed class KubeletSettingsResolverTests
         var options = new KubeletOptions();
         KubeletSettings settings = Decide(options, "v1.23.17", Containerd, Docker);
         Assert.Equal((EtcdContainerRuntime.Docker, (string?)null), (settings.Runtime, settings.ContainerRuntimeEndpoint));
-        Assert.Equal(["--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests", "--cgroup-driver=cgroupfs"], KubeletFiles.Arguments(options, settings));
+        Assert.Equal(
+            ["--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests", "--cgroup-driver=cgroupfs"],
+            KubeletFiles.Arguments(options, settings));
     }
 
     [Fact]
@@ -63,7 +71,9 @@ public sealed class KubeletSettingsResolverTests
         var options = new KubeletOptions();
         const string guideArguments = "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true";
         Assert.Equal(guideArguments, string.Join(' ', KubeletFiles.Arguments(options, Decide(options, "v1.13.0", Docker))));
-        Assert.Equal(guideArguments + " --cgroup-driver=systemd", string.Join(' ', KubeletFiles.Arguments(options, Decide(options, "v1.13.0", Docker with { CgroupDriver = "systemd" }))));
+        Assert.Equal(
+            guideArguments + " --cgroup-driver=systemd",
+            string.Join(' ', KubeletFiles.Arguments(options, Decide(options, "v1.13.0", Docker with { CgroupDriver = "systemd" }))));
     }
 
     [Fact]
@@ -71,7 +81,9 @@ public sealed class KubeletSettingsResolverTests
     {
         Assert.Equal("DockershimRemoved", Refused(new KubeletOptions(), "v1.24.0", Docker).ErrorId);
         Assert.Equal("DockershimRemoved", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd, Docker).ErrorId);
-        Assert.Equal("unix:///var/run/cri-dockerd.sock", Decide(new KubeletOptions(), "v1.36.3", DisabledContainerd, CriDockerd, Docker).ContainerRuntimeEndpoint);
+        Assert.Equal(
+            "unix:///var/run/cri-dockerd.sock",
+            Decide(new KubeletOptions(), "v1.36.3", DisabledContainerd, CriDockerd, Docker).ContainerRuntimeEndpoint);
     }
 
     [Fact]
@@ -79,18 +91,31 @@ public sealed class KubeletSettingsResolverTests
     {
         EtcdHostException error = Refused(new KubeletOptions(), "v1.36.3", Containerd, CriO);
         Assert.Equal("ContainerRuntimeAmbiguous", error.ErrorId);
-        Assert.Contains("Containerd (unix:///run/containerd/containerd.sock), CriO (unix:///var/run/crio/crio.sock)", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Containerd (unix:///run/containerd/containerd.sock), CriO (unix:///var/run/crio/crio.sock)",
+            error.Message,
+            StringComparison.Ordinal);
 
-        KubeletSettings settings = Decide(new KubeletOptions(ContainerRuntimeEndpoint: "unix:///run/crio/crio.sock"), "v1.36.3", Containerd, CriO);
-        Assert.Equal((EtcdContainerRuntime.CriO, "unix:///run/crio/crio.sock", "cgroupfs"), (settings.Runtime, settings.ContainerRuntimeEndpoint, settings.CgroupDriver));
+        KubeletSettings settings =
+            Decide(new KubeletOptions(ContainerRuntimeEndpoint: "unix:///run/crio/crio.sock"), "v1.36.3", Containerd, CriO);
+        Assert.Equal(
+            (EtcdContainerRuntime.CriO, "unix:///run/crio/crio.sock", "cgroupfs"),
+            (settings.Runtime, settings.ContainerRuntimeEndpoint, settings.CgroupDriver));
     }
 
     [Fact]
     public void A_containerd_without_CRI_is_refused_whether_it_was_detected_or_specified()
     {
         Assert.Equal("ContainerdCriDisabled", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd).ErrorId);
-        Assert.Equal("ContainerdCriDisabled", Refused(new KubeletOptions(ContainerRuntimeEndpoint: "unix:///var/run/containerd/containerd.sock"), "v1.36.3", DisabledContainerd).ErrorId);
-        Assert.Equal("ContainerdCriNotLoaded", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd with { HasUnsupportedCgroupFlag = true }).ErrorId);
+        Assert.Equal(
+            "ContainerdCriDisabled",
+            Refused(
+                new KubeletOptions(ContainerRuntimeEndpoint: "unix:///var/run/containerd/containerd.sock"),
+                "v1.36.3",
+                DisabledContainerd).ErrorId);
+        Assert.Equal(
+            "ContainerdCriNotLoaded",
+            Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd with { HasUnsupportedCgroupFlag = true }).ErrorId);
     }
 
     [Fact]
@@ -128,7 +153,8 @@ public sealed class KubeletSettingsResolverTests
     [InlineData("unix:///run/cr io.sock")]
     [InlineData("unix:///run/\u001b[2J")]
     public void An_endpoint_that_is_not_a_valid_Unix_socket_URL_is_refused(string endpoint)
-        => Assert.Equal("ContainerRuntimeEndpointInvalid", Refused(new KubeletOptions(ContainerRuntimeEndpoint: endpoint), "v1.36.3").ErrorId);
+        => Assert.Equal(
+            "ContainerRuntimeEndpointInvalid", Refused(new KubeletOptions(ContainerRuntimeEndpoint: endpoint), "v1.36.3").ErrorId);
 
     [Fact]
     public void An_endpoint_without_a_detected_runtime_causes_a_warning()

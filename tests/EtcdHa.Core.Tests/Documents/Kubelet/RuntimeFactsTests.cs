@@ -19,7 +19,11 @@ public sealed class RuntimeFactsTests
     [InlineData("  [ plugins.cri.containerd.runtimes.runc.options ]\n\tSystemdCgroup=true # why not", "systemd")]
     [InlineData("[plugins.cri.containerd.runtimes.runc]\n options = { \"SystemdCgroup\" = true }", "systemd")]
     [InlineData("version = 3\nplugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options.SystemdCgroup = true", "systemd")]
-    [InlineData("[plugins.cri.containerd]\ndefault_runtime_name = 'kata.v2'\n[plugins.cri.containerd.runtimes.'kata.v2'.options]\nSystemdCgroup = true\n" + V1 + "SystemdCgroup = false", "systemd")]
+    [InlineData(
+        "[plugins.cri.containerd]\ndefault_runtime_name = 'kata.v2'\n"
+            + "[plugins.cri.containerd.runtimes.'kata.v2'.options]\nSystemdCgroup = true\n"
+            + V1 + "SystemdCgroup = false",
+        "systemd")]
     [InlineData(V2 + "SystemdCgroup = false", "cgroupfs")]
     [InlineData(V2 + "# SystemdCgroup = true", "cgroupfs")]
     [InlineData("[plugins.cri.containerd.runtimes.gvisor.options]\nSystemdCgroup = true", "cgroupfs")]
@@ -44,10 +48,15 @@ public sealed class RuntimeFactsTests
     [InlineData(null, V2Plugin + "systemd_cgroup = true", false, "systemd")]
     [InlineData("1.2.13", "[plugins.cri]\nsystemd_cgroup = true", true, "systemd")]
     [InlineData(null, "[plugins.cri]\nsystemd_cgroup = true", true, "systemd")]
-    [InlineData("1.6.20", V2Plugin + "systemd_cgroup = true\ncontainerd.runtimes.runc.runtime_type = 'io.containerd.runtime.v1.linux'", true, "systemd")]
+    [InlineData(
+        "1.6.20",
+        V2Plugin + "systemd_cgroup = true\ncontainerd.runtimes.runc.runtime_type = 'io.containerd.runtime.v1.linux'",
+        true,
+        "systemd")]
     [InlineData("1.7.24", V2Plugin + "systemd_cgroup = false", true, "cgroupfs")]
     [InlineData("2.1.9", V2Plugin + "systemd_cgroup = true", true, "cgroupfs")]
-    public void The_legacy_systemd_cgroup_flag_stops_the_CRI_plugin_from_loading_in_containerd_1_3_to_1_7(string? version, string config, bool servesCri, string driver)
+    public void The_legacy_systemd_cgroup_flag_stops_the_CRI_plugin_from_loading_in_containerd_1_3_to_1_7(
+        string? version, string config, bool servesCri, string driver)
     {
         ObservedRuntime runtime = Containerd(config, version);
         Assert.Equal((servesCri, !servesCri, driver), (runtime.ServesCri, runtime.HasUnsupportedCgroupFlag, runtime.CgroupDriver));
@@ -96,7 +105,10 @@ public sealed class RuntimeFactsTests
         Assert.Equal(
             [
                 new ObservedRuntime(EtcdContainerRuntime.Containerd, "/run/containerd/containerd.sock", "systemd", new Version(2, 0, 5)),
-                new ObservedRuntime(EtcdContainerRuntime.CriO, "/var/run/crio/crio.sock", "cgroupfs") { SandboxImage = "r.example/pause:1" },
+                new ObservedRuntime(EtcdContainerRuntime.CriO, "/var/run/crio/crio.sock", "cgroupfs")
+                {
+                    SandboxImage = "r.example/pause:1",
+                },
                 new ObservedRuntime(EtcdContainerRuntime.Docker, "/var/run/docker.sock", "cgroupfs"),
                 new ObservedRuntime(EtcdContainerRuntime.CriDockerd, "/run/cri-dockerd.sock", "cgroupfs"),
             ],
@@ -118,7 +130,11 @@ public sealed class RuntimeFactsTests
     public void Random_text_is_parsed_without_an_exception()
     {
         var random = new Random(7);
-        string[] words = ["socket|", "containerd", "|", "/", "\n", "\0", "[", "]", "'", "\"", "=", "containerd-config|", "crio-config|", "docker-driver|", "true", "SystemdCgroup", ".", "runtimes", "é", "99999999999.9.9", "containerd-version|", "disabled_plugins"];
+        string[] words =
+        [
+            "socket|", "containerd", "|", "/", "\n", "\0", "[", "]", "'", "\"", "=", "containerd-config|", "crio-config|", "docker-driver|",
+            "true", "SystemdCgroup", ".", "runtimes", "é", "99999999999.9.9", "containerd-version|", "disabled_plugins",
+        ];
         for (int i = 0; i < 5000; i++)
         {
             string text = string.Concat(Enumerable.Range(0, random.Next(40)).Select(_ => words[random.Next(words.Length)]));
@@ -140,5 +156,6 @@ public sealed class RuntimeFactsTests
         => Assert.Equal(release, KubeletRelease.Read(text)?.ToString());
 
     private static ObservedRuntime Containerd(string config, string? version = null) => Assert.Single(RuntimeFacts.Read(
-        $"socket|containerd|/s\ncontainerd-version|v{version}\ncontainerd-config|{config.Replace("\n", "\ncontainerd-config|", StringComparison.Ordinal)}"));
+        $"socket|containerd|/s\ncontainerd-version|v{version}\n"
+        + $"containerd-config|{config.Replace("\n", "\ncontainerd-config|", StringComparison.Ordinal)}"));
 }

@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Tests.Documents.Pki;
 public sealed class CertificateChainTests : IDisposable
 {
     private static readonly DateTimeOffset Now = new(2026, 6, 1, 0, 0, 0, TimeSpan.Zero);
-    private readonly Dictionary<string, ECDsa> _keys = new[] { "root", "issuing", "leaf" }.ToDictionary(name => name, _ => ECDsa.Create(ECCurve.NamedCurves.nistP256));
+    private readonly Dictionary<string, ECDsa> _keys =
+        new[] { "root", "issuing", "leaf" }.ToDictionary(name => name, _ => ECDsa.Create(ECCurve.NamedCurves.nistP256));
 
     [Fact]
     public void A_chain_through_an_issuing_CA_is_valid_only_if_the_file_has_that_CA()
@@ -46,13 +47,17 @@ public sealed class CertificateChainTests : IDisposable
 
     private string Root(int? pathLength = null) => Issue("root", "root", pathLength: pathLength);
 
-    private string? Problem(string root, params string[] intermediates) => CertificateChain.Verify(
-        CertificateDocument.ReadAll(Issue("leaf", "issuing") + string.Concat(intermediates)), CertificateDocument.ReadAll(root), Now).Problem;
+    private string? Problem(string root, params string[] intermediates)
+        => CertificateChain.Verify(
+            CertificateDocument.ReadAll(Issue("leaf", "issuing") + string.Concat(intermediates)),
+            CertificateDocument.ReadAll(root),
+            Now).Problem;
 
     private string Issue(string name, string issuer, int days = 30, int? pathLength = null)
     {
         var request = new CertificateRequest($"CN={name}", _keys[name], HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(name != "leaf", pathLength is not null, pathLength ?? 0, critical: true));
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(name != "leaf", pathLength is not null, pathLength ?? 0, critical: true));
         using X509Certificate2 certificate = request.Create(
             new($"CN={issuer}"), X509SignatureGenerator.CreateForECDsa(_keys[issuer]), Now.AddDays(-9), Now.AddDays(days), [1]);
         return certificate.ExportCertificatePem() + "\n";

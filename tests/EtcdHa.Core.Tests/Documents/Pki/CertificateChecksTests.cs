@@ -177,10 +177,14 @@ public sealed class CertificateChecksTests : IDisposable
     [Fact]
     public void A_CA_that_expires_before_new_leaves_would_causes_a_warning()
     {
-        EtcdCertificate ca = CertificateDocument.TryRead(_ca.Pem, out _)!.Describe("etcd/ca", "/staging/pki/etcd/ca.crt", null, EtcdChange.Unchanged);
+        EtcdCertificate ca =
+            CertificateDocument.TryRead(_ca.Pem, out _)!.Describe("etcd/ca", "/staging/pki/etcd/ca.crt", null, EtcdChange.Unchanged);
 
         Assert.Empty(CertificateChecks.CaWarnings(ca, Make.Year, Make.Now));
-        Assert.Contains("2036-11-20", Assert.Single(CertificateChecks.CaWarnings(ca, Make.Year, Make.Now.AddYears(9).AddDays(300))), StringComparison.Ordinal);
+        Assert.Contains(
+            "2036-11-20",
+            Assert.Single(CertificateChecks.CaWarnings(ca, Make.Year, Make.Now.AddYears(9).AddDays(300))),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -205,10 +209,12 @@ public sealed class CertificateChecksTests : IDisposable
     public void An_unreadable_key_is_reported_with_the_reason_and_without_its_content()
     {
         using RSA rsa = RSA.Create(2048);
-        string encrypted = rsa.ExportEncryptedPkcs8PrivateKeyPem("secret", new PbeParameters(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1));
+        string encrypted = rsa.ExportEncryptedPkcs8PrivateKeyPem(
+            "secret", new PbeParameters(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1));
 
         Wording.Approve(Problem(encrypted));
-        Wording.Approve(Problem("-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
+        Wording.Approve(Problem(
+            "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
         Wording.Approve(Problem(""));
         Wording.Approve(Problem("-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
         Wording.Approve(Problem("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"));
@@ -217,7 +223,8 @@ public sealed class CertificateChecksTests : IDisposable
 
     private static string? Problem(string pem) => CertificateKey.FromPem(Encoding.ASCII.GetBytes(pem)).Problem;
 
-    private static string ErrorOf(string pem, CertificateKey? key, DateTimeOffset now) => Assert.Single(CertificateChecks.CheckCa(pem, key, now)).ErrorId.ToString();
+    private static string ErrorOf(string pem, CertificateKey? key, DateTimeOffset now)
+        => Assert.Single(CertificateChecks.CheckCa(pem, key, now)).ErrorId.ToString();
 
     private IReadOnlyList<string> Check(string pem, CertificateKey? key, DateTimeOffset? now = null)
         => CertificateChecks.CheckLeaf(pem, key, _ca.Pem, _server, EtcdKeyAlgorithm.EcdsaP256, now ?? Make.Now);

@@ -32,13 +32,15 @@ public class CertificateFactoryTests
     public void The_CA_key_identifier_uses_the_requested_hash_and_is_repeated_in_the_leaf(string rule)
     {
         SubjectKeyIdentifierHash hash = Enum.Parse<SubjectKeyIdentifierHash>(rule);
-        using PemWithKey ca = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, KubeadmCertificateRules.Newest with { SubjectKeyIdentifier = hash });
+        using PemWithKey ca = CertificateFactory.CreateCa(
+            EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, KubeadmCertificateRules.Newest with { SubjectKeyIdentifier = hash });
         using PemWithKey leaf = Make.Leaf(ca, Make.Profile(KubeadmCertificates.ServerName));
         using X509Certificate2 caCertificate = X509CertificateLoader.LoadCertificate(Pem.Certificates(ca.Pem).Single());
         using X509Certificate2 server = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
         byte[] expected = GoldenCertificateTests.IdentifierByNet(caCertificate, hash)!;
 
-        Assert.Equal(expected, caCertificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Single().SubjectKeyIdentifierBytes.ToArray());
+        Assert.Equal(
+            expected, caCertificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Single().SubjectKeyIdentifierBytes.ToArray());
         Assert.Equal(expected, server.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().Single().KeyIdentifier!.Value.ToArray());
     }
 
@@ -76,7 +78,8 @@ public class CertificateFactoryTests
         using PemWithKey ca = CertificateFactory.CreateCa(algorithm, Make.Now, Make.TenYears, newKey: _ => Make.SharedKey(algorithm, 0));
         using IssuingCa issuer = Make.Issuer(ca);
         CertificateProfile profile = Make.Profile(KubeadmCertificates.PeerName);
-        using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, algorithm == EtcdKeyAlgorithm.EcdsaP384 ? algorithm : EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year);
+        using PemWithKey leaf = CertificateFactory.CreateLeaf(
+            profile, issuer, algorithm == EtcdKeyAlgorithm.EcdsaP384 ? algorithm : EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year);
 
         Assert.Equal(algorithm, CertificateDocument.TryRead(ca.Pem, out _)!.KeyAlgorithm);
         Assert.Empty(CertificateChecks.CheckCa(ca.Pem, Make.Key(ca), Make.Now));
@@ -90,7 +93,8 @@ public class CertificateFactoryTests
         using PemWithKey one = Make.Leaf(ca, Make.Profile(KubeadmCertificates.PeerName));
         using PemWithKey other = Make.Leaf(ca, Make.Profile(KubeadmCertificates.PeerName));
 
-        Assert.NotEqual(CertificateDocument.TryRead(one.Pem, out _)!.SerialNumber, CertificateDocument.TryRead(other.Pem, out _)!.SerialNumber);
+        Assert.NotEqual(
+            CertificateDocument.TryRead(one.Pem, out _)!.SerialNumber, CertificateDocument.TryRead(other.Pem, out _)!.SerialNumber);
         Assert.NotEqual(Make.KeyText(one), Make.KeyText(other));
     }
 

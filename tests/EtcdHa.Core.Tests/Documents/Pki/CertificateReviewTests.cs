@@ -61,9 +61,12 @@ public sealed class CertificateReviewTests
     [Fact]
     public void The_most_severe_finding_is_the_state_and_an_unreadable_file_has_no_expiry()
     {
-        EtcdCertificateStatus row = Of(Leaf.Pem, Make.Ca().Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")), Make.Now.AddYears(2));
+        EtcdCertificateStatus row =
+            Of(Leaf.Pem, Make.Ca().Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")), Make.Now.AddYears(2));
         Assert.Equal(EtcdCertificateState.Expired, row.State);
-        Assert.Equal([EtcdCertificateState.Expired, EtcdCertificateState.WrongCa, EtcdCertificateState.SanMissing], row.Findings.Select(f => f.State));
+        Assert.Equal(
+            [EtcdCertificateState.Expired, EtcdCertificateState.WrongCa, EtcdCertificateState.SanMissing],
+            row.Findings.Select(f => f.State));
 
         EtcdCertificateStatus junk = Of("junk", Ca.Pem, Server);
         Assert.Equal((EtcdCertificateState.Unreadable, null, null), (junk.State, junk.NotAfter, junk.DaysLeft));

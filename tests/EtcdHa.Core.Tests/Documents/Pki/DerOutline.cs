@@ -27,7 +27,8 @@ internal static class DerOutline
     {
         AsnReader certificate = new AsnReader(Pem.Certificates(pem).Single(), AsnEncodingRules.DER).ReadSequence();
         AsnReader content = certificate.ReadSequence();
-        List<string> lines = ["PEM " + (pem == Pem.Write(Pem.Certificate, Pem.Certificates(pem).Single())), "version " + Hex(content.ReadEncodedValue())];
+        List<string> lines =
+            ["PEM " + (pem == Pem.Write(Pem.Certificate, Pem.Certificates(pem).Single())), "version " + Hex(content.ReadEncodedValue())];
         System.Numerics.BigInteger serial = content.ReadInteger();
         lines.Add(serial.IsZero ? "serial 0" : $"serial positive 63-bit {serial > 0 && serial < long.MaxValue}");
         lines.Add("signature algorithm " + Hex(content.ReadEncodedValue()));

@@ -21,7 +21,8 @@ internal static class Foreign
         """;
 
     /// <summary>An Ed25519 key of 32 zero bytes, PKCS#8.</summary>
-    public static string Ed25519Key { get; } = Pem.Write("PRIVATE KEY", Convert.FromHexString("302E020100300506032B657004220420" + new string('0', 64)));
+    public static string Ed25519Key { get; } =
+        Pem.Write("PRIVATE KEY", Convert.FromHexString("302E020100300506032B657004220420" + new string('0', 64)));
 
     /// <summary>A self-signed CA, valid from one day before <see cref="Make.Now"/> to one day after it.</summary>
     public static X509Certificate2 Ca(

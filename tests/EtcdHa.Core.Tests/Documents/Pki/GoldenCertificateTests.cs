@@ -9,7 +9,8 @@ public class GoldenCertificateTests
 {
     // EtcdHa supports Kubernetes v1.13.0 and later.
     public static IEnumerable<TheoryDataRow<string>> Cases()
-        => GoldenCase.WithCertificates.Where(name => new GoldenCase(name).Kubeadm.IsSince(13)).Select(name => new TheoryDataRow<string>(name));
+        => GoldenCase.WithCertificates.Where(name => new GoldenCase(name).Kubeadm.IsSince(13))
+            .Select(name => new TheoryDataRow<string>(name));
 
     [Theory]
     [MemberData(nameof(Cases))]
@@ -27,12 +28,14 @@ public class GoldenCertificateTests
             topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, algorithm => Make.SharedKey(algorithm, 0));
         using IssuingCa issuer = Make.Issuer(ca);
         string theirCa = golden.Certificate(KubeadmCertificates.CaName);
-        List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.CaName, DerOutline.OfCa(theirCa), DerOutline.OfCa(ca.Pem))];
+        List<(string Name, string Theirs, string Ours)> outlines =
+            [(KubeadmCertificates.CaName, DerOutline.OfCa(theirCa), DerOutline.OfCa(ca.Pem))];
         using PrivateKey key = Make.SharedKey(topology.KeyAlgorithm, 1);
         foreach (CertificateProfile profile in golden.Leaves())
         {
             // kubeadm created each leaf in a separate process, some time after the CA.
-            using PemWithKey leaf = CertificateFactory.CreateLeaf(profile, issuer, key, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
+            using PemWithKey leaf =
+                CertificateFactory.CreateLeaf(profile, issuer, key, Make.Now.AddSeconds(2), topology.CertificateValidity, rules);
             outlines.Add((
                 profile.Name,
                 DerOutline.OfLeaf(golden.Certificate(profile.Name), theirCa, rules.LeafBackdating is null),
@@ -48,7 +51,8 @@ public class GoldenCertificateTests
     {
         var golden = new GoldenCase(name);
         EtcdTopology known = golden.CertificateTopology();
-        using X509Certificate2 ca = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(KubeadmCertificates.CaName)).Single());
+        using X509Certificate2 ca =
+            X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(KubeadmCertificates.CaName)).Single());
         byte[]? theirs = ca.Extensions.OfType<X509SubjectKeyIdentifierExtension>().SingleOrDefault()?.SubjectKeyIdentifierBytes.ToArray();
 
         Assert.Equal(IdentifierByNet(ca, KubeadmCertificateRules.Of(known).SubjectKeyIdentifier), theirs);
@@ -60,23 +64,27 @@ public class GoldenCertificateTests
     {
         var golden = new GoldenCase(name);
         EtcdTopology known = golden.CertificateTopology();
-        Assert.All([known, known with { KubernetesVersion = "v1.13.12" }, known with { KubernetesVersion = KubernetesReleases.NewestVersion }], topology =>
-        {
-            string ca = golden.Certificate(KubeadmCertificates.CaName);
-            foreach (CertificateProfile profile in KubeadmCertificates.LeavesOf(topology, topology.Members[0]))
+        Assert.All(
+            [known, known with { KubernetesVersion = "v1.13.12" }, known with { KubernetesVersion = KubernetesReleases.NewestVersion }],
+            topology =>
             {
-                using X509Certificate2 leaf = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(profile.Name)).Single());
+                string ca = golden.Certificate(KubeadmCertificates.CaName);
+                foreach (CertificateProfile profile in KubeadmCertificates.LeavesOf(topology, topology.Members[0]))
+                {
+                    using X509Certificate2 leaf =
+                        X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(profile.Name)).Single());
 
-                // Some cases have a zero or negative validity, so their certificates have always expired.
-                DateTimeOffset now = new DateTimeOffset(leaf.NotBefore).AddSeconds(1);
-                bool expires = now > leaf.NotAfter;
-                CertificateKey key = CertificateKey.FromPublicKeyInfo(leaf.PublicKey.ExportSubjectPublicKeyInfo());
-                IReadOnlyList<string> findings = CertificateChecks.CheckLeaf(golden.Certificate(profile.Name), key, ca, profile, topology.KeyAlgorithm, now);
-                Assert.Equal(expires, findings.Count == 1 && findings[0].StartsWith("expired", StringComparison.Ordinal));
-                Assert.True(expires || findings.Count == 0, string.Join('\n', findings));
-                Assert.Equal(expires, CertificateChecks.CheckCa(ca, null, now).Any());
-            }
-        });
+                    // Some cases have a zero or negative validity, so their certificates have always expired.
+                    DateTimeOffset now = new DateTimeOffset(leaf.NotBefore).AddSeconds(1);
+                    bool expires = now > leaf.NotAfter;
+                    CertificateKey key = CertificateKey.FromPublicKeyInfo(leaf.PublicKey.ExportSubjectPublicKeyInfo());
+                    IReadOnlyList<string> findings =
+                        CertificateChecks.CheckLeaf(golden.Certificate(profile.Name), key, ca, profile, topology.KeyAlgorithm, now);
+                    Assert.Equal(expires, findings.Count == 1 && findings[0].StartsWith("expired", StringComparison.Ordinal));
+                    Assert.True(expires || findings.Count == 0, string.Join('\n', findings));
+                    Assert.Equal(expires, CertificateChecks.CheckCa(ca, null, now).Any());
+                }
+            });
     }
 
     [Fact]
@@ -88,8 +96,11 @@ public class GoldenCertificateTests
         Assert.Contains("public/23-certs-k8s1.16.2.txt", cases);
     }
 
-    internal static byte[]? IdentifierByNet(X509Certificate2 certificate, SubjectKeyIdentifierHash? hash) => hash is null ? null : new X509SubjectKeyIdentifierExtension(
-        certificate.PublicKey,
-        hash == SubjectKeyIdentifierHash.Sha1 ? X509SubjectKeyIdentifierHashAlgorithm.Sha1 : X509SubjectKeyIdentifierHashAlgorithm.ShortSha256,
-        critical: false).SubjectKeyIdentifierBytes.ToArray();
+    internal static byte[]? IdentifierByNet(X509Certificate2 certificate, SubjectKeyIdentifierHash? hash)
+        => hash is null ? null : new X509SubjectKeyIdentifierExtension(
+            certificate.PublicKey,
+            hash == SubjectKeyIdentifierHash.Sha1
+                ? X509SubjectKeyIdentifierHashAlgorithm.Sha1
+                : X509SubjectKeyIdentifierHashAlgorithm.ShortSha256,
+            critical: false).SubjectKeyIdentifierBytes.ToArray();
 }

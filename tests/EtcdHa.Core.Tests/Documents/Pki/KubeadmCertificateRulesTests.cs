@@ -42,7 +42,8 @@ public class KubeadmCertificateRulesTests
     [Theory]
     [InlineData("1.20.15", false)]
     [InlineData("1.21.0", true)]
-    public void A_leaf_has_basic_constraints_since_1_21(string version, bool expected) => Assert.Equal(expected, Of(version).LeafHasBasicConstraints);
+    public void A_leaf_has_basic_constraints_since_1_21(string version, bool expected)
+        => Assert.Equal(expected, Of(version).LeafHasBasicConstraints);
 
     [Theory]
     [InlineData("1.18.20", null, false)]
@@ -63,12 +64,16 @@ public class KubeadmCertificateRulesTests
     [Fact]
     public void SANs_are_not_sorted_and_the_member_address_is_repeated_before_1_19()
     {
-        EtcdTopology topology = Make.Topology(EtcdKeyAlgorithm.EcdsaP256, new EtcdMember("zeta", "10.0.0.6") { ServerCertSans = ["alpha", "alpha"] });
+        EtcdTopology topology =
+            Make.Topology(EtcdKeyAlgorithm.EcdsaP256, new EtcdMember("zeta", "10.0.0.6") { ServerCertSans = ["alpha", "alpha"] });
         CertificateProfile old = KubeadmCertificates.LeavesOf(topology with { KubernetesVersion = "v1.18.20" }, topology.Members[0])[0];
         CertificateProfile now = KubeadmCertificates.LeavesOf(topology, topology.Members[0])[0];
 
-        Assert.Equal(("zeta localhost alpha", "10.0.0.6 127.0.0.1 ::1 10.0.0.6"), (string.Join(' ', old.DnsNames), string.Join(' ', old.IPAddresses)));
-        Assert.Equal(("alpha localhost zeta", "10.0.0.6 127.0.0.1 ::1"), (string.Join(' ', now.DnsNames), string.Join(' ', now.IPAddresses)));
+        Assert.Equal(
+            ("zeta localhost alpha", "10.0.0.6 127.0.0.1 ::1 10.0.0.6"),
+            (string.Join(' ', old.DnsNames), string.Join(' ', old.IPAddresses)));
+        Assert.Equal(
+            ("alpha localhost zeta", "10.0.0.6 127.0.0.1 ::1"), (string.Join(' ', now.DnsNames), string.Join(' ', now.IPAddresses)));
     }
 
     [Theory]
@@ -80,7 +85,8 @@ public class KubeadmCertificateRulesTests
         DateTimeOffset later = Make.Now.AddDays(365);
         using PemWithKey ca = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, rules);
         using IssuingCa issuer = Make.Issuer(ca);
-        using PemWithKey leaf = CertificateFactory.CreateLeaf(Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, later, Make.Year, rules);
+        using PemWithKey leaf = CertificateFactory.CreateLeaf(
+            Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, later, Make.Year, rules);
         using X509Certificate2 read = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
 
         DateTimeOffset begin = (version == "v1.30.14" ? Make.Now : later).AddMinutes(-5);
@@ -93,7 +99,8 @@ public class KubeadmCertificateRulesTests
     {
         using PemWithKey ca = Make.Ca();
         using IssuingCa issuer = Make.Issuer(ca);
-        using PemWithKey leaf = CertificateFactory.CreateLeaf(Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year, Of("1.16.2"));
+        using PemWithKey leaf = CertificateFactory.CreateLeaf(
+            Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year, Of("1.16.2"));
         using X509Certificate2 read = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
 
         Assert.Single(read.Extensions.OfType<X509AuthorityKeyIdentifierExtension>());

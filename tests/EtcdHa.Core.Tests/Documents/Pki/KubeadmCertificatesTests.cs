@@ -13,15 +13,19 @@ public class KubeadmCertificatesTests
     {
         EtcdMember member = new("infra0", "10.0.0.6")
         {
-            ServerCertSans = ["infra0.example.com", "*.etcd.example.com", "192.168.5.5", "127.0.0.1", "localhost", "fd00::1", "zeta.example.com"],
+            ServerCertSans =
+                ["infra0.example.com", "*.etcd.example.com", "192.168.5.5", "127.0.0.1", "localhost", "fd00::1", "zeta.example.com"],
         };
-        EtcdTopology topology = Make.Topology(EtcdKeyAlgorithm.EcdsaP256, member) with { ServerCertSans = ["alpha.example.com", "192.168.5.5"] };
+        EtcdTopology topology =
+            Make.Topology(EtcdKeyAlgorithm.EcdsaP256, member) with { ServerCertSans = ["alpha.example.com", "192.168.5.5"] };
         CertificateProfile server = KubeadmCertificates.LeavesOf(topology, member)[0];
 
         // golden/kubeadm-1.36.3/sans/log.txt
-        Assert.Equal("*.etcd.example.com alpha.example.com infra0 infra0.example.com localhost zeta.example.com", string.Join(' ', server.DnsNames));
+        Assert.Equal(
+            "*.etcd.example.com alpha.example.com infra0 infra0.example.com localhost zeta.example.com", string.Join(' ', server.DnsNames));
         Assert.Equal("10.0.0.6 127.0.0.1 ::1 192.168.5.5 fd00::1", string.Join(' ', server.IPAddresses));
-        Assert.Contains($"IPs [{string.Join(' ', server.IPAddresses)}]", Golden.Text("kubeadm-1.36.3/sans/log.txt"), StringComparison.Ordinal);
+        Assert.Contains(
+            $"IPs [{string.Join(' ', server.IPAddresses)}]", Golden.Text("kubeadm-1.36.3/sans/log.txt"), StringComparison.Ordinal);
     }
 
     [Theory]

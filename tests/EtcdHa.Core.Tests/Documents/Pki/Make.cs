@@ -17,7 +17,9 @@ internal static class Make
     {
         KubernetesVersion = "v1.36.3",
         KeyAlgorithm = algorithm,
-        Members = members.Length > 0 ? members : [new EtcdMember("infra0", "10.0.0.6"), new EtcdMember("infra1", "10.0.0.7"), new EtcdMember("infra2", "10.0.0.8")],
+        Members = members.Length > 0
+            ? members
+            : [new EtcdMember("infra0", "10.0.0.6"), new EtcdMember("infra1", "10.0.0.7"), new EtcdMember("infra2", "10.0.0.8")],
     };
 
     public static PemWithKey Ca(EtcdKeyAlgorithm algorithm = EtcdKeyAlgorithm.EcdsaP256, DateTimeOffset? now = null)

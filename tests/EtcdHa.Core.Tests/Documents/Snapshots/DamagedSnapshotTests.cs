@@ -50,7 +50,8 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     [InlineData(70, EtcdSnapshotFault.NotDatabase)]
     [InlineData(3 * Page, EtcdSnapshotFault.Truncated)]
     [InlineData((9 * Page) + 32, EtcdSnapshotFault.Truncated)]
-    public void Fault31_A_truncated_file_is_reported(int length, EtcdSnapshotFault fault) => Assert.Equal(fault, Read(ValidSnapshot[..length]).Findings[^1].Fault);
+    public void Fault31_A_truncated_file_is_reported(int length, EtcdSnapshotFault fault)
+        => Assert.Equal(fault, Read(ValidSnapshot[..length]).Findings[^1].Fault);
 
     [Theory]
     [InlineData((7 * Page) + 0, 9, EtcdSnapshotFault.PageMalformed)] // The page has the ID of another page.

@@ -18,7 +18,8 @@ public sealed class RealSnapshotTests
         using EtcdClientCredentials credentials = ca.Client();
         (string[] Step, long Keys)[] steps =
         [
-            (["put", "a", "1"], 1), (["put", "b", "1"], 2), (["put", "a", "2"], 2), (["del", "a"], 1), (["compact", "5"], 1), (["put", "a", "3"], 2),
+            (["put", "a", "1"], 1), (["put", "b", "1"], 2), (["put", "a", "2"], 2), (["del", "a"], 1),
+            (["compact", "5"], 1), (["put", "a", "3"], 2),
             (["compact", "4"], 2), (["compact", "6"], 2), (["del", "", "--prefix"], 0), (["lease", "grant", "100"], 0),
         ];
         for (int i = 0; i < steps.Length; i++)

@@ -44,7 +44,8 @@ public sealed class ApiServerManifestTests
         ApiServerManifest found = ApiServerManifest.Read(OfKubeadm)!;
 
         Assert.Equal(Two, found.Servers);
-        Assert.Equal(("/etc/kubernetes/pki/etcd/ca.crt", "6443", null), (found["etcd-cafile"], found["secure-port"], found["bind-address"]));
+        Assert.Equal(
+            ("/etc/kubernetes/pki/etcd/ca.crt", "6443", null), (found["etcd-cafile"], found["secure-port"], found["bind-address"]));
         Assert.Equal(
             OfKubeadm.Replace(Old, "- --etcd-servers=" + string.Join(',', New), StringComparison.Ordinal),
             found.With(New, [("etcd-cafile", "/elsewhere")]));
@@ -77,7 +78,8 @@ public sealed class ApiServerManifestTests
         string manifest = string.Join('\n', OfKubeadm.Split('\n').Where(l => !l.Contains("file=", StringComparison.Ordinal)))
             .Replace("https://10.0.0.6:2379,https://10.0.0.7:2379", "http://10.0.0.6:2379", StringComparison.Ordinal);
 
-        ApiServerManifest changed = ApiServerManifest.Read(ApiServerManifest.Read(manifest)!.With(New, [("etcd-cafile", "/a/ca.crt"), ("etcd-keyfile", "/a/b.key")])!)!;
+        ApiServerManifest changed = ApiServerManifest.Read(
+            ApiServerManifest.Read(manifest)!.With(New, [("etcd-cafile", "/a/ca.crt"), ("etcd-keyfile", "/a/b.key")])!)!;
 
         Assert.Equal(New, changed.Servers);
         Assert.Equal(("/a/ca.crt", "/a/b.key", "6443"), (changed["etcd-cafile"], changed["etcd-keyfile"], changed["secure-port"]));

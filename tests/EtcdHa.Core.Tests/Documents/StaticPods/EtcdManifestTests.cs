@@ -102,7 +102,8 @@ public sealed class EtcdManifestTests
     [InlineData("1.33.13", "v1.33.0", "3.5.24-0", "experimental-initial-corrupt-check", "port: 2381")]
     [InlineData("1.34.9", "v1.33.0", "3.5.24-0", "experimental-initial-corrupt-check", "port: probe-port")]
     [InlineData("1.36.3", "v1.35.0", "3.6.8-0", "feature-gates", "port: probe-port")]
-    public void A_kubeadm_newer_than_the_cluster_uses_its_own_manifest_layout_and_image_tags(string kubeadm, string kubernetes, string tag, string flag, string port)
+    public void A_kubeadm_newer_than_the_cluster_uses_its_own_manifest_layout_and_image_tags(
+        string kubeadm, string kubernetes, string tag, string flag, string port)
     {
         KubeadmEtcdConfig config = Config(kubernetes);
 
@@ -149,10 +150,15 @@ public sealed class EtcdManifestTests
         string words = string.Join(' ', Enumerable.Repeat("word", 20));
         string manifest = EtcdPodWriter.Write(Spec("1.36.3") with
         {
-            ExtraArgs = [new("a", "two\nlines"), new("b", "x: y"), new("c", "x #y"), new("d", ""), new("e", "tab\there"), new("f", words), new("g", "it's \"so\""), new("h", "\U0001F600")],
+            ExtraArgs =
+            [
+                new("a", "two\nlines"), new("b", "x: y"), new("c", "x #y"), new("d", ""), new("e", "tab\there"), new("f", words),
+                new("g", "it's \"so\""), new("h", "\U0001F600"),
+            ],
         });
 
-        string command = manifest[manifest.IndexOf("    - |-\n", StringComparison.Ordinal)..manifest.IndexOf("    image: ", StringComparison.Ordinal)];
+        string command =
+            manifest[manifest.IndexOf("    - |-\n", StringComparison.Ordinal)..manifest.IndexOf("    image: ", StringComparison.Ordinal)];
         Assert.Equal(
             $"""
                 - |-
@@ -182,7 +188,10 @@ public sealed class EtcdManifestTests
     {
         EtcdPodSpec spec = EtcdPodSpec.Of(Config("v1.15.12") with { ExtraArgs = urls is null ? [] : [new("listen-client-urls", urls)] });
 
-        Assert.StartsWith($"ETCDCTL_API=3 etcdctl --endpoints=https://[{address}]:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt ", spec.ProbeCommand, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"ETCDCTL_API=3 etcdctl --endpoints=https://[{address}]:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt ",
+            spec.ProbeCommand,
+            StringComparison.Ordinal);
         Assert.EndsWith(" get foo", spec.ProbeCommand, StringComparison.Ordinal);
     }
 

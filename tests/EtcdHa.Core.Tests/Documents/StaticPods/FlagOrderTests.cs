@@ -120,7 +120,8 @@ public sealed class FlagOrderTests
     {
         static bool IsFlag(string line) => line.StartsWith("    - --", StringComparison.Ordinal);
         string[] lines = manifest.Split('\n');
-        IGrouping<string, string>[] flags = [.. lines.Where(IsFlag).GroupBy(line => line.Split('=')[0]).OrderBy(g => g.Key, StringComparer.Ordinal)];
+        IGrouping<string, string>[] flags =
+            [.. lines.Where(IsFlag).GroupBy(line => line.Split('=')[0]).OrderBy(g => g.Key, StringComparer.Ordinal)];
         new Random(seed).Shuffle(seed == 0 ? [] : flags);
         var next = new Queue<string>(flags.SelectMany(g => g));
         return string.Join('\n', lines.Select(line => IsFlag(line) ? next.Dequeue() : line));

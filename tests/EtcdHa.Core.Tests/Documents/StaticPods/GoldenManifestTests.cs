@@ -23,7 +23,9 @@ public sealed class GoldenManifestTests
     public static TheoryData<string> OutOfRange => [.. PublicManifests.Where(f => Minors(f).Last() < FirstMinor)];
 
     private static IEnumerable<string> PublicManifests =>
-        Directory.EnumerateFiles(Golden.PathOf("public"), "*-etcd-k8s*.yaml").Select(f => Path.GetFileName(f)!).Order(StringComparer.Ordinal);
+        Directory.EnumerateFiles(Golden.PathOf("public"), "*-etcd-k8s*.yaml")
+            .Select(f => Path.GetFileName(f)!)
+            .Order(StringComparer.Ordinal);
 
     [Theory]
     [MemberData(nameof(Cases))]
@@ -42,7 +44,8 @@ public sealed class GoldenManifestTests
         KubernetesVersion[] versions = [.. Versions(file, expected)];
 
         Assert.NotEmpty(versions);
-        Assert.All(versions, version => AssertEqual(expected, EtcdPodWriter.Write(EtcdPodSpec.Of(ConfigOf(expected, version))), version.Minor));
+        Assert.All(
+            versions, version => AssertEqual(expected, EtcdPodWriter.Write(EtcdPodSpec.Of(ConfigOf(expected, version))), version.Minor));
     }
 
     [Theory]
@@ -83,7 +86,10 @@ public sealed class GoldenManifestTests
         from file in PublicManifests
         where Minors(file)[^1] >= FirstMinor
         let expected = Golden.Text("public/" + file)
-        select (file, Minors(file)[0], expected, (IReadOnlyList<string>)[.. Versions(file, expected).Select(v => EtcdPodWriter.Write(EtcdPodSpec.Of(ConfigOf(expected, v))))]);
+        select (file,
+            Minors(file)[0],
+            expected,
+            (IReadOnlyList<string>)[.. Versions(file, expected).Select(v => EtcdPodWriter.Write(EtcdPodSpec.Of(ConfigOf(expected, v))))]);
 
     /// <summary>Compares bytes from 1.22 on, and parsed documents for older versions.</summary>
     internal static bool AreEqual(string expected, string actual, int minor) =>

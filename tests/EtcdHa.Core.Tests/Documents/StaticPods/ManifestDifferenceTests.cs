@@ -37,7 +37,8 @@ public sealed class ManifestDifferenceTests
     [Fact]
     public void A_different_image_is_reported()
     {
-        ManifestDifference image = Assert.Single(Between(Desired.Replace("registry.k8s.io/etcd:", "registry.example/etcd:", StringComparison.Ordinal)));
+        ManifestDifference image =
+            Assert.Single(Between(Desired.Replace("registry.k8s.io/etcd:", "registry.example/etcd:", StringComparison.Ordinal)));
         Assert.Equal("image", image.Name);
         Assert.StartsWith("registry.example/etcd:", image.Actual, StringComparison.Ordinal);
     }
@@ -55,7 +56,9 @@ public sealed class ManifestDifferenceTests
 
     [Fact]
     public void A_repeated_flag_is_compared_with_all_its_values() => Assert.Equal(
-        [new("--a", "1 and 2", "1"), new("--b", "true", null)], ManifestDifference.OfFlags(["etcd", "--a=1", "--a=2", "-b"], ["/usr/bin/etcd", "--a=1"]));
+        [new("--a", "1 and 2", "1"), new("--b", "true", null)],
+        ManifestDifference.OfFlags(["etcd", "--a=1", "--a=2", "-b"], ["/usr/bin/etcd", "--a=1"]));
 
-    private static IReadOnlyList<ManifestDifference> Between(string found) => ManifestDifference.Between(EtcdPod.Parse(Desired)!, EtcdPod.Parse(found)!);
+    private static IReadOnlyList<ManifestDifference> Between(string found)
+        => ManifestDifference.Between(EtcdPod.Parse(Desired)!, EtcdPod.Parse(found)!);
 }

@@ -43,7 +43,9 @@ public sealed class ManifestImportTests
 
         EtcdTopology topology = ManifestImport.Read([member], new()).Topology;
 
-        Assert.Equal(OnlyInStackedOnes, ManifestDifference.Between(EtcdPod.Parse(Written(topology, member))!, EtcdPod.Parse(member.Manifest)!).Select(d => d.Name));
+        Assert.Equal(
+            OnlyInStackedOnes,
+            ManifestDifference.Between(EtcdPod.Parse(Written(topology, member))!, EtcdPod.Parse(member.Manifest)!).Select(d => d.Name));
         Assert.Equal(Sorted(member.Manifest), Sorted(Written(topology, member)));
     }
 
@@ -80,10 +82,19 @@ public sealed class ManifestImportTests
         ObservedMember With(ObservedMember member, string more) => member with
         {
             Manifest = member.Manifest.Replace("    image: ", more + "    image: ", StringComparison.Ordinal),
-            ServerCertSans = [member.Name, "localhost", "127.0.0.1", "::1", "etcd.example.com", .. member == members[1] ? ["infra1.example.com"] : Array.Empty<string>()],
+            ServerCertSans =
+            [
+                member.Name, "localhost", "127.0.0.1", "::1", "etcd.example.com",
+                .. member == members[1] ? ["infra1.example.com"] : Array.Empty<string>(),
+            ],
             PeerCertSans = [member.Name, "etcd.example.com"],
         };
-        members = [With(members[0], "    - --quota-backend-bytes=8589934592\n"), With(members[1], "    - --quota-backend-bytes=8589934592\n    - --log-level=debug\n"), With(members[2], "    - --quota-backend-bytes=8589934592\n")];
+        members =
+        [
+            With(members[0], "    - --quota-backend-bytes=8589934592\n"),
+            With(members[1], "    - --quota-backend-bytes=8589934592\n    - --log-level=debug\n"),
+            With(members[2], "    - --quota-backend-bytes=8589934592\n"),
+        ];
 
         EtcdTopology topology = ManifestImport.Read(members, new()).Topology;
 
@@ -116,9 +127,13 @@ public sealed class ManifestImportTests
     public void A_data_directory_variable_becomes_a_setting_and_other_variables_are_kept()
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
-        static string Changed(string manifest) => manifest.Replace("    - --data-dir=/var/lib/etcd\n", "", StringComparison.Ordinal).Replace(
-            "    image: ", "    env:\n    - name: ETCD_DATA_DIR\n      value: /srv/etcd\n    - name: ETCD_LOG_LEVEL\n      value: debug\n    image: ", StringComparison.Ordinal);
-        members = [.. members.Select(m => m with { Manifest = Changed(m.Manifest), Settings = EtcdCommandLine.Read([], ["ETCD_DATA_DIR=/srv/etcd"], []) })];
+        static string Changed(string manifest)
+            => manifest.Replace("    - --data-dir=/var/lib/etcd\n", "", StringComparison.Ordinal).Replace(
+                "    image: ",
+                "    env:\n    - name: ETCD_DATA_DIR\n      value: /srv/etcd\n    - name: ETCD_LOG_LEVEL\n      value: debug\n    image: ",
+                StringComparison.Ordinal);
+        members = [.. members.Select(
+            m => m with { Manifest = Changed(m.Manifest), Settings = EtcdCommandLine.Read([], ["ETCD_DATA_DIR=/srv/etcd"], []) })];
 
         EtcdTopology topology = ManifestImport.Read(members, new()).Topology;
 
@@ -132,9 +147,13 @@ public sealed class ManifestImportTests
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         EtcdTopology expected = ManifestImport.Read(members, new()).Topology;
         string manifest = Regex.Replace(members[0].Manifest, "(    - --.*\n)+", "    - --config-file=/etc/etcd/etcd.conf.yaml\n");
-        EtcdCommandLine settings = EtcdCommandLine.Read(["--config-file=/etc/etcd/etcd.conf.yaml"], [], ["data-dir: /var/lib/etcd", "listen-peer-urls: https://10.0.0.6:2380", "listen-client-urls: https://10.0.0.6:2379"]);
+        EtcdCommandLine settings = EtcdCommandLine.Read(
+            ["--config-file=/etc/etcd/etcd.conf.yaml"],
+            [],
+            ["data-dir: /var/lib/etcd", "listen-peer-urls: https://10.0.0.6:2380", "listen-client-urls: https://10.0.0.6:2379"]);
 
-        ValidatedTopology read = ManifestImport.Read([members[0] with { Manifest = manifest, Settings = settings }, .. members.Skip(1)], new());
+        ValidatedTopology read =
+            ManifestImport.Read([members[0] with { Manifest = manifest, Settings = settings }, .. members.Skip(1)], new());
 
         Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(read.Topology));
         Wording.Approve(read.Warnings[0]);
@@ -156,22 +175,28 @@ public sealed class ManifestImportTests
 
     private static bool IsOfGuide(string file) => Golden.Text(file).Contains("--initial-cluster-state=", StringComparison.Ordinal);
 
-    private static bool IsNotImportable(string file) => file.Contains("extra-args-dup", StringComparison.Ordinal) || file.Contains("image-etcd", StringComparison.Ordinal);
+    private static bool IsNotImportable(string file)
+        => file.Contains("extra-args-dup", StringComparison.Ordinal) || file.Contains("image-etcd", StringComparison.Ordinal);
 
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
     // Since 1.32, the arguments of the kubeadm guide follow the other flags.
     private static IEnumerable<string> Sorted(string manifest)
-        => manifest.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !OnlyInStackedOnes.Any(flag => line.Contains(flag + "=", StringComparison.Ordinal))).Order(StringComparer.Ordinal);
+        => manifest.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Where(line => !OnlyInStackedOnes.Any(flag => line.Contains(flag + "=", StringComparison.Ordinal)))
+            .Order(StringComparer.Ordinal);
 
     /// <summary>The members in the manifest's initial-cluster, each with the manifest that its host would have.</summary>
     internal static ObservedMember[] Members(string manifest)
     {
         string Flag(string name) => Regex.Match(manifest, $"- --{name}=(.*)").Groups[1].Value;
-        (string Name, string Url)[] cluster = [.. Flag("initial-cluster").Split(',').Select(m => m.Split('=', 2)).Select(m => (m[0], m[1]))];
+        (string Name, string Url)[] cluster =
+            [.. Flag("initial-cluster").Split(',').Select(m => m.Split('=', 2)).Select(m => (m[0], m[1]))];
         string own = Flag("initial-advertise-peer-urls");
-        return [.. cluster.Select(m => new ObservedMember(m.Name, m.Name, [m.Url], [m.Url.Replace("2380", "2379", StringComparison.Ordinal)], m.Url == own ? manifest : Of(m.Name, m.Url)))];
+        return [.. cluster.Select(m => new ObservedMember(
+            m.Name, m.Name, [m.Url], [m.Url.Replace("2380", "2379", StringComparison.Ordinal)],
+            m.Url == own ? manifest : Of(m.Name, m.Url)))];
 
         string Of(string name, string url) => Regex.Replace(
             manifest.Replace($"--name={Flag("name")}", $"--name={name}", StringComparison.Ordinal), "(?m)^(?!.*initial-cluster=).*$",

@@ -24,15 +24,23 @@ public sealed class ManifestShapeTests
         ["extra volume"] = Mount("backup", "/backup", "/var/backups/etcd"),
         ["data mounted elsewhere"] = ["(?<= path: )/var/lib/etcd", "/var/lib/etcd-from-backup"],
         ["certificates mounted elsewhere"] = ["(?<=(=|mountPath: ))/etc/kubernetes/pki/etcd", "/certs"],
-        ["one certificate"] = ["/etc/kubernetes/pki/etcd", "/etc/etcd/ssl", @"/(server|peer)\.crt", "/member.pem", @"/(server|peer)\.key", "/member-key.pem"],
+        ["one certificate"] =
+            ["/etc/kubernetes/pki/etcd", "/etc/etcd/ssl", @"/(server|peer)\.crt", "/member.pem", @"/(server|peer)\.key", "/member-key.pem"],
         ["limits"] = ["    resources:\n", "$0      limits:\n        memory: 8Gi\n", "cpu: 100m", "cpu: \"2\""],
-        ["unprivileged"] = ["    volumeMounts:\n", "    securityContext:\n      runAsUser: 1501\n      capabilities:\n        drop: [ALL]\n$0"],
+        ["unprivileged"] =
+            ["    volumeMounts:\n", "    securityContext:\n      runAsUser: 1501\n      capabilities:\n        drop: [ALL]\n$0"],
         ["no probes"] = [@"    \w+Probe:\n(      .*\n)+", ""],
         ["slow liveness probe"] = ["failureThreshold: 8", "failureThreshold: 30"],
         ["labels and annotations"] = ["  labels:\n", "$0    team: storage\n", "  annotations:\n", "$0    prometheus.io/scrape: \"true\"\n"],
         ["tuned"] = [.. Flag("--heartbeat-interval=250"), .. Flag("--election-timeout=2500"), "    - --snapshot-count.*\n", ""],
         ["flags in args"] = ["    - etcd\n", "    - /usr/local/bin/etcd\n    args:\n"],
-        ["variables"] = ["    - --(data-dir|snapshot-count).*\n", "", "    image: ", "    env:\n    - name: ETCD_DATA_DIR\n      value: /var/lib/etcd\n    - name: GOMAXPROCS\n      value: \"4\"\n$0"],
+        ["variables"] =
+        [
+            "    - --(data-dir|snapshot-count).*\n",
+            "",
+            "    image: ",
+            "    env:\n    - name: ETCD_DATA_DIR\n      value: /var/lib/etcd\n    - name: GOMAXPROCS\n      value: \"4\"\n$0",
+        ],
         ["sidecar"] = ["  hostNetwork: true\n", "  - name: exporter\n    image: localhost/exporter:1\n    command: [exporter]\n$0"],
         ["other container name"] = ["\n    name: etcd\n", "\n    name: etcd-container\n"],
         ["comments"] = ["^apiVersion", "# Managed by hand.\n$0", "hostNetwork: true", "$0 # needed"],
@@ -75,7 +83,8 @@ public sealed class ManifestShapeTests
 
         string edited = new KeptManifest(manifests[1], ManifestChange.EtcdVersion).Edit(upgraded, upgraded.Members[1])!;
 
-        Assert.Equal(Without("image:|--experimental-", manifests[1]), Without("image:|--experimental-|--feature-gates|--watch-progress", edited));
+        Assert.Equal(
+            Without("image:|--experimental-", manifests[1]), Without("image:|--experimental-|--feature-gates|--watch-progress", edited));
     }
 
     [Theory]
@@ -100,7 +109,8 @@ public sealed class ManifestShapeTests
 
         string edited = new KeptManifest(manifests[2], ManifestChange.Identity) { OldAddress = "10.0.0.8" }.Edit(moved, moved.Members[2])!;
 
-        Assert.Equal(Without("-state=", manifests[2]).Replace("10.0.0.8:", "10.0.0.80:", StringComparison.Ordinal), Without("-state=", edited));
+        Assert.Equal(
+            Without("-state=", manifests[2]).Replace("10.0.0.8:", "10.0.0.80:", StringComparison.Ordinal), Without("-state=", edited));
         Assert.Equal("", ManifestDrift.Of(EtcdPod.Parse(edited)!, EtcdPod.Parse(EtcdManifest.Write(moved, moved.Members[2]))!));
     }
 
@@ -113,7 +123,8 @@ public sealed class ManifestShapeTests
     {
         (EtcdTopology topology, string[] manifests) = Import("comments");
 
-        Assert.Null(new KeptManifest(Regex.Replace(manifests[2], pattern, replacement), ManifestChange.Identity).Edit(topology, topology.Members[2]));
+        Assert.Null(new KeptManifest(Regex.Replace(manifests[2], pattern, replacement), ManifestChange.Identity)
+            .Edit(topology, topology.Members[2]));
     }
 
     [Fact]
@@ -136,7 +147,9 @@ public sealed class ManifestShapeTests
     {
         EtcdTopology topology = Import("comments").Topology with { ExtraArgs = [new(flag, "/etc/kubernetes/pki/etcd/" + file)] };
 
-        Assert.Equal("CertificateLayoutUnsupported", Assert.Throws<EtcdCertificateException>(() => topology.Members[0].RequireIssuable(topology)).ErrorId);
+        Assert.Equal(
+            "CertificateLayoutUnsupported",
+            Assert.Throws<EtcdCertificateException>(() => topology.Members[0].RequireIssuable(topology)).ErrorId);
     }
 
     // The topology goes through its file, as it does between two commands.
@@ -154,7 +167,8 @@ public sealed class ManifestShapeTests
             }),
         ];
         string file = TopologyFile.Write(ManifestImport.Read(members, new()).Topology);
-        return (TopologyRules.Validate(TopologyFile.Read(file, "etcd.yaml")).Topology with { ClusterId = "beef" }, [.. members.Select(m => m.Manifest)]);
+        return (TopologyRules.Validate(TopologyFile.Read(file, "etcd.yaml")).Topology with { ClusterId = "beef" },
+            [.. members.Select(m => m.Manifest)]);
     }
 
     private static string Without(string pattern, string manifest) => Regex.Replace(manifest, $".*({pattern}).*\n", "");

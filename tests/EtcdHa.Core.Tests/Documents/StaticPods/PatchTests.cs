@@ -10,7 +10,8 @@ public sealed class PatchTests
     [InlineData("etcd.yaml", "spec: {containers: [{name: etcd, resources: {limits: {memory: 8Gi}}}]}", "memory: 8Gi", null)]
     [InlineData("etcd0+strategic.yaml", "spec: {containers: [{name: etcd, startupProbe: null}]}", "livenessProbe", "startupProbe")]
     [InlineData("etcd+merge.json", """{"metadata": {"labels": {"tier": null, "team": "storage"}}}""", "team: storage", "tier:")]
-    [InlineData("etcd+json.yaml", "- {op: replace, path: /spec/priorityClassName, value: high}", "priorityClassName: high", "node-critical")]
+    [InlineData(
+        "etcd+json.yaml", "- {op: replace, path: /spec/priorityClassName, value: high}", "priorityClassName: high", "node-critical")]
     [InlineData("etcd.yaml", "metadata: {labels: {a: one}}\n---\nmetadata: {labels: {a: two}}", "a: two", "a: one")]
     [InlineData("kube-apiserver.yaml", "metadata: {labels: {a: one}}", "name: etcd", "a: one")]
     public void A_file_of_a_kubeadm_patches_folder_changes_the_manifest(string file, string text, string present, string? absent)

@@ -10,14 +10,16 @@ public sealed class RestartedPodTests
 
     [Theory]
     [InlineData("metadata:\n  annotations:\n    a: b\n  name: x\n", $"metadata:\n  annotations:\n    {Line}\n    a: b\n  name: x\n")]
-    [InlineData("metadata:\n  name: x\nspec:\n  annotations: 1\n", $"metadata:\n  annotations:\n    {Line}\n  name: x\nspec:\n  annotations: 1\n")]
+    [InlineData(
+        "metadata:\n  name: x\nspec:\n  annotations: 1\n", $"metadata:\n  annotations:\n    {Line}\n  name: x\nspec:\n  annotations: 1\n")]
     [InlineData("metadata:\n  name: x\n  annotations: {}\n", $"metadata:\n  name: x\n  annotations:\n    {Line}\n")]
     [InlineData("metadata:\n# c\n    annotations:\n        a: b\n", $"metadata:\n# c\n    annotations:\n        {Line}\n        a: b\n")]
     [InlineData("metadata:\r\n  name: x\r\n", $"metadata:\r\n  annotations:\r\n    {Line}\r\n  name: x\r\n")]
     [InlineData("metadata: {name: x}\n", null)]
     [InlineData("metadata:\n  annotations: {a: b}\n", null)]
     [InlineData("{\"metadata\": {\"name\": \"x\"}}", null)]
-    public void Only_the_annotation_is_added_and_flow_style_metadata_is_not_edited(string manifest, string? expected) => Assert.Equal(expected, RestartedPod.Annotate(manifest, Now));
+    public void Only_the_annotation_is_added_and_flow_style_metadata_is_not_edited(string manifest, string? expected)
+        => Assert.Equal(expected, RestartedPod.Annotate(manifest, Now));
 
     [Fact]
     public void A_second_restart_replaces_the_annotation()

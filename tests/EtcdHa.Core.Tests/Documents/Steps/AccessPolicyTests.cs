@@ -26,7 +26,8 @@ public sealed class AccessPolicyTests
             Mode = Convert.ToInt32(parts[2], 8),
         };
 
-        (string owner, int mode) = new AccessPolicy(new(etcd, etcd), keeps) { Needs = 4 }.For(key, HostStep.RootOwner, MemberSteps.PrivateFileMode);
+        (string owner, int mode) =
+            new AccessPolicy(new(etcd, etcd), keeps) { Needs = 4 }.For(key, HostStep.RootOwner, MemberSteps.PrivateFileMode);
 
         Assert.Equal(expected, $"{owner.Replace(HostStep.RootOwner, "0:0", StringComparison.Ordinal)} {Convert.ToString(mode, 8)}");
     }

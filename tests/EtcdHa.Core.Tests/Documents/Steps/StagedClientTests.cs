@@ -84,6 +84,7 @@ public sealed class StagedClientTests : IDisposable
     {
         var folder = new StagingFolder(_folder.Path);
         await folder.Ca.EnsureAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
-        await folder.Certificates(_topology, Member, Make.Now).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
+        await folder.Certificates(_topology, Member, Make.Now)
+            .EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
     }
 }

@@ -4,10 +4,14 @@ namespace EtcdHa.Core.Tests.Documents.Steps;
 
 public sealed class StepComparerTests
 {
-    private static readonly FileStep Key = new("/etc/kubernetes/pki/etcd/server.key", "key"u8.ToArray(), HostStep.RootOwner, Convert.ToInt32("600", 8), "/etc/kubernetes/pki");
-    private static readonly FileStep Config = new("~/kubeadmcfg.yaml", "config"u8.ToArray(), HostStep.SshUserOwner, Convert.ToInt32("644", 8), "~");
-    private static readonly UnitStep Kubelet = new("kubelet.service", ["/etc/kubernetes/kubelet-etcd.yaml"], "--config=/etc/kubernetes/kubelet-etcd.yaml");
-    private static readonly UnitState Running = new("loaded", "active", "running", "enabled", 1000, ["/usr/bin/kubelet", "--config=/etc/kubernetes/kubelet-etcd.yaml"]);
+    private static readonly FileStep Key =
+        new("/etc/kubernetes/pki/etcd/server.key", "key"u8.ToArray(), HostStep.RootOwner, Convert.ToInt32("600", 8), "/etc/kubernetes/pki");
+    private static readonly FileStep Config =
+        new("~/kubeadmcfg.yaml", "config"u8.ToArray(), HostStep.SshUserOwner, Convert.ToInt32("644", 8), "~");
+    private static readonly UnitStep Kubelet =
+        new("kubelet.service", ["/etc/kubernetes/kubelet-etcd.yaml"], "--config=/etc/kubernetes/kubelet-etcd.yaml");
+    private static readonly UnitState Running =
+        new("loaded", "active", "running", "enabled", 1000, ["/usr/bin/kubelet", "--config=/etc/kubernetes/kubelet-etcd.yaml"]);
 
     [Fact]
     public void A_copied_step_with_new_content_has_a_new_hash()
@@ -90,7 +94,8 @@ public sealed class StepComparerTests
     [Fact]
     public void A_unit_is_restarted_when_one_of_its_files_changes_in_the_same_run()
     {
-        var file = new FileStep(Kubelet.ConfiguredBy[0], "new"u8.ToArray(), HostStep.RootOwner, Convert.ToInt32("644", 8), "/etc/kubernetes");
+        var file = new FileStep(
+            Kubelet.ConfiguredBy[0], "new"u8.ToArray(), HostStep.RootOwner, Convert.ToInt32("644", 8), "/etc/kubernetes");
         HostState state = State([(file.Path, File("root:root", "644", new string('0', 64)))], Running);
 
         IReadOnlyList<StepChange> changes = StepComparer.Compare([file, Kubelet], state);
@@ -99,12 +104,15 @@ public sealed class StepComparerTests
         Wording.Approve(changes[1].Reason);
     }
 
-    private static PathState File(string owner, string mode, string sha256) => new(PathKind.File, owner, Convert.ToInt32(mode, 8), sha256, 1);
+    private static PathState File(string owner, string mode, string sha256)
+        => new(PathKind.File, owner, Convert.ToInt32(mode, 8), sha256, 1);
 
-    private static StepChange Compare(HostStep step, PathState found) => StepComparer.Compare([step], State([(step.Target, found)], null))[0];
+    private static StepChange Compare(HostStep step, PathState found)
+        => StepComparer.Compare([step], State([(step.Target, found)], null))[0];
 
     private static StepChange Compare(UnitStep step, UnitState found, long configModifiedAt)
-        => StepComparer.Compare([step], State([(step.ConfiguredBy[0], File("root:root", "644", "") with { ModifiedAt = configModifiedAt })], found))[0];
+        => StepComparer.Compare(
+            [step], State([(step.ConfiguredBy[0], File("root:root", "644", "") with { ModifiedAt = configModifiedAt })], found))[0];
 
     private static HostState State((string Path, PathState State)[] paths, UnitState? unit) => new(
         "ubuntu@10.0.0.6",

@@ -26,7 +26,8 @@ public sealed class TextDiffTests
     [InlineData("", "a\n", "@@ -0,0 +1,1 @@\n+a\n")]
     [InlineData("a\n", "", "@@ -1,1 +0,0 @@\n-a\n")]
     [InlineData("a\r\nb\r\n", "a\nb\n", "")]
-    public void Empty_texts_are_compared_and_line_endings_are_ignored(string before, string after, string expected) => Assert.Equal(expected, TextDiff.Unified(before, after));
+    public void Empty_texts_are_compared_and_line_endings_are_ignored(string before, string after, string expected)
+        => Assert.Equal(expected, TextDiff.Unified(before, after));
 
     [Theory]
     [InlineData("  token: abcdef.0123456789abcdef", "-  token: (hidden)")]
@@ -41,7 +42,9 @@ public sealed class TextDiffTests
     [InlineData("  - Bearer sesame", "-  - Bearer (hidden)")]
     [InlineData("    - --initial-cluster-token=etcd-1", "-    - --initial-cluster-token=etcd-1")]
     [InlineData("    - --key-file=/etc/x.key", "-    - --key-file=/etc/x.key")]
-    [InlineData("ExecStart=/usr/bin/kubelet --manifest-url-header=Authorization:sesame", "-ExecStart=/usr/bin/kubelet --manifest-url-header=(hidden)")]
+    [InlineData(
+        "ExecStart=/usr/bin/kubelet --manifest-url-header=Authorization:sesame",
+        "-ExecStart=/usr/bin/kubelet --manifest-url-header=(hidden)")]
     public void Values_that_look_like_secrets_are_hidden(string line, string shown)
         => Assert.Contains(shown + "\n", TextDiff.Unified(line + "\n", "other\n"), StringComparison.Ordinal);
 

@@ -13,11 +13,13 @@ public sealed class BackupRetentionTests
         EtcdBackup[] backups = [.. Enumerable.Range(0, 480).Select(i => Backup("a", i * 0.5))];
         EtcdBackup other = Backup("b", 400);
 
-        IReadOnlyList<EtcdBackup> outdated = new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).SelectForDeletion([.. backups, other], _ => true, Assert.Fail);
+        IReadOnlyList<EtcdBackup> outdated =
+            new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).SelectForDeletion([.. backups, other], _ => true, Assert.Fail);
 
         // Last: the newest two. Hourly: 10, 9 and 8 o'clock. Daily: the 23rd and 22nd. Weekly: this week and the week to the 20th.
         string[] kept = ["23 10:30", "23 10:00", "23 09:30", "23 08:30", "22 23:30", "20 23:30"];
-        Assert.Equal(kept, backups.Except(outdated).Select(b => b.Time.ToString("dd HH:mm", System.Globalization.CultureInfo.InvariantCulture)));
+        Assert.Equal(
+            kept, backups.Except(outdated).Select(b => b.Time.ToString("dd HH:mm", System.Globalization.CultureInfo.InvariantCulture)));
         Assert.DoesNotContain(other, outdated);
     }
 
@@ -28,7 +30,8 @@ public sealed class BackupRetentionTests
         var retention = new BackupRetention(1, 0, 0, 0);
         Assert.Equal([backups[2], backups[3]], retention.SelectForDeletion(backups, _ => true, Assert.Fail));
         Assert.Equal([backups[1], backups[3]], retention.SelectForDeletion(backups, b => b != backups[1], Assert.Fail));
-        Assert.Empty(new BackupRetention(4, 0, 0, 0).SelectForDeletion(backups, _ => throw new InvalidOperationException("nothing goes"), Assert.Fail));
+        Assert.Empty(new BackupRetention(4, 0, 0, 0)
+            .SelectForDeletion(backups, _ => throw new InvalidOperationException("nothing goes"), Assert.Fail));
     }
 
     [Fact]
@@ -49,7 +52,8 @@ public sealed class BackupRetentionTests
     public void Of_two_backups_of_the_same_second_the_higher_revision_stays()
     {
         EtcdBackup any = Backup("a", 0);
-        EtcdBackup[] backups = [.. Enumerable.Range(10, 2).Select(r => any with { Path = $"r{r}", Snapshot = any.Snapshot with { Revision = r } })];
+        EtcdBackup[] backups =
+            [.. Enumerable.Range(10, 2).Select(r => any with { Path = $"r{r}", Snapshot = any.Snapshot with { Revision = r } })];
         Assert.Equal([backups[0]], new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, Assert.Fail));
     }
 
@@ -68,7 +72,8 @@ public sealed class BackupRetentionTests
     public void Nothing_is_removed_while_the_last_backup_shows_a_data_loss(long revision, bool isMarked)
     {
         List<string> warnings = [];
-        EtcdBackup[] backups = [At(Backup("a", 9), 20), At(Backup("a", 8), 21), At(Backup("a", 0), revision) with { IsAfterDataLoss = isMarked }];
+        EtcdBackup[] backups =
+            [At(Backup("a", 9), 20), At(Backup("a", 8), 21), At(Backup("a", 0), revision) with { IsAfterDataLoss = isMarked }];
 
         Assert.Empty(new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, warnings.Add));
         Assert.Single(warnings);
@@ -79,7 +84,8 @@ public sealed class BackupRetentionTests
     public void Nothing_is_removed_while_the_cluster_has_the_data_of_another_cluster()
     {
         EtcdBackup last = At(Backup("a", 0), 900) with { IsAfterDataLoss = true };
-        EtcdBackup[] backups = [At(Backup("a", 9), 20), At(Backup("a", 8), 21), last with { Snapshot = last.Snapshot with { ClusterUid = "other" } }];
+        EtcdBackup[] backups =
+            [At(Backup("a", 9), 20), At(Backup("a", 8), 21), last with { Snapshot = last.Snapshot with { ClusterUid = "other" } }];
 
         Assert.Empty(new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, _ => { }));
     }
@@ -100,7 +106,9 @@ public sealed class BackupRetentionTests
     {
         EtcdBackup future = At(Backup("a", -900), 5);
 
-        Assert.Equal([future], new BackupRetention(1, 0, 0, 0) { Now = Newest }.SelectForDeletion([future, At(Backup("a", 0), 9)], _ => true, Assert.Fail));
+        Assert.Equal(
+            [future],
+            new BackupRetention(1, 0, 0, 0) { Now = Newest }.SelectForDeletion([future, At(Backup("a", 0), 9)], _ => true, Assert.Fail));
     }
 
     private static EtcdBackup At(EtcdBackup backup, long revision)

@@ -23,16 +23,24 @@ public sealed class BackupScheduleTests
     [InlineData("Ok Failing Ok", 13, EtcdBackupScheduleState.Stale)]
     [InlineData("Ok Ok Missing", 11, EtcdBackupScheduleState.Missing)]
     [InlineData("Ok Ok Missing", 13, EtcdBackupScheduleState.Missing)]
-    public void The_schedule_is_Ok_only_if_all_hosts_are_Ok_and_the_last_backup_is_recent(string hosts, int? hoursAgo, EtcdBackupScheduleState state)
+    public void The_schedule_is_Ok_only_if_all_hosts_are_Ok_and_the_last_backup_is_recent(
+        string hosts, int? hoursAgo, EtcdBackupScheduleState state)
     {
         EtcdTopology topology = Samples.Guide();
         var schedule = new EtcdBackupSchedule
         {
             Topology = topology,
             Time = Now,
-            Hosts = [.. topology.Members.Zip(hosts.Split(' '), (m, s) => new EtcdBackupScheduleHost(m, Enum.Parse<EtcdBackupScheduleState>(s), "why") { Interval = TimeSpan.FromHours(6) })],
+            Hosts = [.. topology.Members.Zip(
+                hosts.Split(' '),
+                (m, s) =>
+                    new EtcdBackupScheduleHost(m, Enum.Parse<EtcdBackupScheduleState>(s), "why") { Interval = TimeSpan.FromHours(6) })],
         };
-        schedule = schedule with { Hosts = [schedule.Hosts[0] with { LastBackup = hoursAgo is { } hours ? Now.AddHours(-hours) : null }, .. schedule.Hosts.Skip(1)] };
+        schedule = schedule with
+        {
+            Hosts =
+                [schedule.Hosts[0] with { LastBackup = hoursAgo is { } hours ? Now.AddHours(-hours) : null }, .. schedule.Hosts.Skip(1)],
+        };
         Assert.Equal(state, schedule.State);
         Assert.Equal(state == EtcdBackupScheduleState.Ok, schedule.Reason.Length == 0);
     }
@@ -44,7 +52,8 @@ public sealed class BackupScheduleTests
     [InlineData(60, 20, "00,01,02,03,04,05,06,07,08,09,10,11,12,13,14,15,16,17,18,19,20,21,22,23:20:00 UTC")]
     [InlineData(480, 160, "02,10,18:40:00 UTC")]
     [InlineData(1440, 960, "16:00:00 UTC")]
-    public void The_backup_times_of_a_host_form_a_valid_systemd_calendar_expression(int intervalMinutes, double turnMinutes, string calendar)
+    public void The_backup_times_of_a_host_form_a_valid_systemd_calendar_expression(
+        int intervalMinutes, double turnMinutes, string calendar)
     {
         Assert.Equal(calendar, BackupUnits.Calendar(TimeSpan.FromMinutes(intervalMinutes), TimeSpan.FromMinutes(turnMinutes)));
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-analyze"), "systemd is not installed");

@@ -33,7 +33,8 @@ public sealed class BackupTimerTests
         await cluster.RunAsync(plan);
 
         Assert.Empty(await DriftAsync());
-        Assert.Equal(Schedule.Interval, (await BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, Token)).Interval);
+        Assert.Equal(
+            Schedule.Interval, (await BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, Token)).Interval);
 
         async Task<IEnumerable<string>> DriftAsync()
             => (await new ClusterComparer(cluster.Context()) { SkipsMembers = true }.CompareAsync(cluster.Request(), Token))
@@ -82,7 +83,8 @@ public sealed class BackupTimerTests
         cluster.Host.EmulateBackupTimer();
         if (ageInHours is { } age)
         {
-            cluster.Host.Write(FormattableString.Invariant($"{BackupScript.Folder}/1f-{DateTime.UtcNow.AddHours(-age):yyyy-MM-dd'T'HHmmss}Z-r7.db"), "");
+            cluster.Host.Write(
+                FormattableString.Invariant($"{BackupScript.Folder}/1f-{DateTime.UtcNow.AddHours(-age):yyyy-MM-dd'T'HHmmss}Z-r7.db"), "");
         }
 
         EtcdTopology scheduled = cluster.Topology with { BackupSchedule = Schedule };

@@ -33,13 +33,17 @@ public sealed class ClusterBackupTests : IDisposable
 
         EtcdBackup backup = await TakeAsync(cluster, Health(), _files.Path);
 
-        Assert.Equal((true, true, EtcdSnapshotHashCheck.Match, "infra0"), (backup.IsVerified, backup.IsComplete, backup.Snapshot.HashCheck, backup.Source));
+        Assert.Equal(
+            (true, true, EtcdSnapshotHashCheck.Match, "infra0"),
+            (backup.IsVerified, backup.IsComplete, backup.Snapshot.HashCheck, backup.Source));
         Assert.Matches($@"/prod-eu-\d{{4}}-\d\d-\d\dT\d{{6}}Z-r{Known.Revision}\.db$", backup.Path);
         Assert.Equal(Data, File.ReadAllBytes(backup.Path));
         string folder = Path.ChangeExtension(backup.Path, ".cluster");
         Assert.Equal(
             ["backup.json", "ca.crt", "manifests/infra0.yaml", "manifests/infra1.yaml", "topology.yaml"],
-            Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(f => Path.GetRelativePath(folder, f)).Order(StringComparer.Ordinal));
+            Directory.GetFiles(folder, "*", SearchOption.AllDirectories)
+                .Select(f => Path.GetRelativePath(folder, f))
+                .Order(StringComparer.Ordinal));
         Assert.Equal(cluster.Host.Read(MemberSteps.ManifestPath), File.ReadAllText(Path.Combine(folder, "manifests", "infra0.yaml")));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, new DirectoryInfo(folder).UnixFileMode);
         Assert.Equal("registry.k8s.io/etcd:3.6.8-0", backup.Images[1].Image);
@@ -98,13 +102,15 @@ public sealed class ClusterBackupTests : IDisposable
             else
             {
                 string download = ((FileStream)file).Name;
-                Directory.CreateDirectory(blocked == "snapshot" ? _files["one.db"] : download[..(download.LastIndexOf(".db.", StringComparison.Ordinal) + 3)]);
+                Directory.CreateDirectory(
+                    blocked == "snapshot" ? _files["one.db"] : download[..(download.LastIndexOf(".db.", StringComparison.Ordinal) + 3)]);
             }
 
             return file.WriteAsync(Data).AsTask();
         }
 
-        EtcdHaException error = await Assert.ThrowsAnyAsync<EtcdHaException>(() => TakeAsync(cluster, Health(SaveAndBlockAsync), _files["one.db"]));
+        EtcdHaException error =
+            await Assert.ThrowsAnyAsync<EtcdHaException>(() => TakeAsync(cluster, Health(SaveAndBlockAsync), _files["one.db"]));
 
         Assert.Equal("SnapshotRenameFailed", error.ErrorId);
         Assert.Equal(Data, File.ReadAllBytes((string)error.Subject!));
@@ -122,13 +128,17 @@ public sealed class ClusterBackupTests : IDisposable
             throw new EtcdClusterException(EtcdError.SnapshotFailed, "infra0", "connection lost");
         }
 
-        EtcdBackup backup = await TakeAsync(cluster, Health(file => requested++ == 0 ? BreakAsync(file) : file.WriteAsync(Data).AsTask()), _files["one.db"]);
+        EtcdBackup backup = await TakeAsync(
+            cluster, Health(file => requested++ == 0 ? BreakAsync(file) : file.WriteAsync(Data).AsTask()), _files["one.db"]);
         Assert.Equal(("infra1", _files["one.db"], true), (backup.Source, backup.Path, backup.IsVerified));
         Assert.Contains("connection lost", Assert.Single(_warnings), StringComparison.Ordinal);
 
         Assert.Equal("SnapshotFailed", await RefusalAsync(cluster, Health(BreakAsync), _files["two.db"]));
-        Assert.Equal("SnapshotUnwritable", await RefusalAsync(cluster, Health(_ => throw new IOException("No space left on device")), _files["two.db"]));
-        Assert.Equal(["one.cluster", "one.db"], Directory.GetFileSystemEntries(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            "SnapshotUnwritable",
+            await RefusalAsync(cluster, Health(_ => throw new IOException("No space left on device")), _files["two.db"]));
+        Assert.Equal(
+            ["one.cluster", "one.db"], Directory.GetFileSystemEntries(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -136,7 +146,8 @@ public sealed class ClusterBackupTests : IDisposable
     {
         await using TestCluster cluster = await StartAsync();
         var clock = new StoppedClock();
-        EtcdBackup[] backups = [await TakeAsync(cluster, Health(), _files.Path, clock), await TakeAsync(cluster, Health(), _files.Path, clock)];
+        EtcdBackup[] backups =
+            [await TakeAsync(cluster, Health(), _files.Path, clock), await TakeAsync(cluster, Health(), _files.Path, clock)];
         Assert.Equal(backups[0].Path[..^3] + "-2.db", backups[1].Path);
         Assert.Equal(2, BackupFiles.FindIn(_files.Path).Count(b => b.IsVerified));
     }
@@ -158,11 +169,19 @@ public sealed class ClusterBackupTests : IDisposable
         await using TestCluster cluster = await StartAsync();
         EtcdBackup later = await TakeAsync(
             cluster,
-            Health() with { Hash = (_, revision) => revision == 0 ? new(1, Known.Revision!.Value + 5, Known.Revision.Value + 9) : throw new EtcdClusterException(EtcdError.EtcdHashFailed, "infra0", "compacted") },
+            Health() with
+            {
+                Hash = (_, revision) => revision == 0
+                    ? new(1, Known.Revision!.Value + 5, Known.Revision.Value + 9)
+                    : throw new EtcdClusterException(EtcdError.EtcdHashFailed, "infra0", "compacted"),
+            },
             _files["later.db"]);
         Assert.Equal((true, EtcdSnapshotHashCheck.Compacted), (later.IsVerified, later.Snapshot.HashCheck));
 
-        EtcdBackup other = await TakeAsync(cluster, Health() with { Hash = (m, _) => new(m.Name == "infra1" ? 1 : Known.DataHash!.Value, Known.CompactRevision ?? -1, 1) }, _files["other.db"]);
+        EtcdBackup other = await TakeAsync(
+            cluster,
+            Health() with { Hash = (m, _) => new(m.Name == "infra1" ? 1 : Known.DataHash!.Value, Known.CompactRevision ?? -1, 1) },
+            _files["other.db"]);
         Assert.Equal((false, EtcdSnapshotHashCheck.Mismatch), (other.IsVerified, other.Snapshot.HashCheck));
     }
 
@@ -180,7 +199,10 @@ public sealed class ClusterBackupTests : IDisposable
         // The first download is from the leader, infra0, whose data differs from that of the others.
         EtcdBackup backup = await TakeAsync(
             cluster,
-            health with { Hash = (m, _) => new(m.Name == "infra0" == (requested == 1) ? Known.DataHash!.Value : 1, Known.CompactRevision ?? -1, 1) },
+            health with
+            {
+                Hash = (m, _) => new(m.Name == "infra0" == (requested == 1) ? Known.DataHash!.Value : 1, Known.CompactRevision ?? -1, 1),
+            },
             _files.Path);
 
         Assert.Equal(("infra1", true, EtcdSnapshotHashCheck.Match), (backup.Source, backup.IsVerified, backup.Snapshot.HashCheck));
@@ -194,7 +216,8 @@ public sealed class ClusterBackupTests : IDisposable
         CancellationToken token = TestContext.Current.CancellationToken;
         await using TestCluster cluster = await StartAsync();
         Assert.Equal(0, TestHost.Run(
-            "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=ops", "-keyout", _files["ops.key"], "-out", _files["ops.crt"]));
+            "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=ops",
+            "-keyout", _files["ops.key"], "-out", _files["ops.crt"]));
         for (int i = 0; i < 2; i++)
         {
             string path = (await TakeAsync(cluster, Health(), _files.Path)).Path;
@@ -249,7 +272,9 @@ public sealed class ClusterBackupTests : IDisposable
 
         // The newest backup is damaged, so the download continues until it has a valid one.
         EtcdBackup newest = (await DownloadAsync(cluster, 1))[0];
-        Assert.Equal(("infra1", "c", false, new DateTimeOffset(2026, 12, 23, 8, 0, 0, TimeSpan.Zero)), (newest.Source, newest.ClusterId, newest.IsVerified, newest.Time));
+        Assert.Equal(
+            ("infra1", "c", false, new DateTimeOffset(2026, 12, 23, 8, 0, 0, TimeSpan.Zero)),
+            (newest.Source, newest.ClusterId, newest.IsVerified, newest.Time));
         Wording.Approve(_warnings);
 
         IReadOnlyList<EtcdBackup> all = await DownloadAsync(cluster, 9);

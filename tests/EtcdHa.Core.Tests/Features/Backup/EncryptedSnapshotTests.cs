@@ -24,13 +24,23 @@ public sealed class EncryptedSnapshotTests : IDisposable
     {
         MakeRecipient("ops");
         await EncryptAsync("ours.cms", "ops");
-        Assert.Equal(0, TestHost.Run("openssl", "cms", "-decrypt", "-binary", "-inform", "DER", "-in", _files["ours.cms"], "-inkey", _files["ops.key"], "-recip", _files["ops.crt"], "-out", _files["theirs"]));
+        Assert.Equal(
+            0,
+            TestHost.Run(
+                "openssl", "cms", "-decrypt", "-binary", "-inform", "DER", "-in", _files["ours.cms"], "-inkey", _files["ops.key"],
+                "-recip", _files["ops.crt"], "-out", _files["theirs"]));
         Assert.Equal(File.ReadAllBytes(Snapshot), File.ReadAllBytes(_files["theirs"]));
 
-        Assert.Equal(0, TestHost.Run("openssl", "cms", "-encrypt", "-binary", "-stream", "-aes-256-cbc", "-outform", "DER", "-in", Snapshot, "-out", _files["theirs.cms"], _files["ops.crt"]));
+        Assert.Equal(
+            0,
+            TestHost.Run(
+                "openssl", "cms", "-encrypt", "-binary", "-stream", "-aes-256-cbc", "-outform", "DER", "-in", Snapshot,
+                "-out", _files["theirs.cms"], _files["ops.crt"]));
         await DecryptAsync("theirs.cms", "ours", "ops");
         Assert.Equal(File.ReadAllBytes(Snapshot), File.ReadAllBytes(_files["ours"]));
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, new FileInfo(_files["ours"]).UnixFileMode | new FileInfo(_files["ours.cms"]).UnixFileMode);
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            new FileInfo(_files["ours"]).UnixFileMode | new FileInfo(_files["ours.cms"]).UnixFileMode);
     }
 
     [Fact]
@@ -60,7 +70,9 @@ public sealed class EncryptedSnapshotTests : IDisposable
 
         Assert.Equal("SnapshotInvalid", await RefusalAsync(() => DecryptAsync("changed.cms", "out.db", "ops")));
         Assert.Equal("SnapshotDecryptionFailed", await RefusalAsync(() => DecryptAsync("cut.cms", "out.db", "ops")));
-        Assert.Equal(["changed.cms", "cut.cms", "file.cms", "ops.crt", "ops.key"], Directory.GetFiles(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["changed.cms", "cut.cms", "file.cms", "ops.crt", "ops.key"],
+            Directory.GetFiles(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -68,16 +80,24 @@ public sealed class EncryptedSnapshotTests : IDisposable
     {
         MakeRecipient("ops");
         await EncryptAsync("file.cms", "ops");
-        Assert.Equal(0, TestHost.Run("openssl", "pkcs8", "-topk8", "-in", _files["ops.key"], "-out", _files["locked.key"], "-passout", "pass:open sesame"));
-        foreach ((string file, SecureString? secret) in new[] { ("locked.key", null), ("locked.key", Secret("wrong")), ("ops.crt", null), ("none.key", null) })
+        Assert.Equal(
+            0,
+            TestHost.Run(
+                "openssl", "pkcs8", "-topk8", "-in", _files["ops.key"], "-out", _files["locked.key"], "-passout", "pass:open sesame"));
+        foreach ((string file, SecureString? secret) in
+            new[] { ("locked.key", null), ("locked.key", Secret("wrong")), ("ops.crt", null), ("none.key", null) })
         {
-            Task DecryptAsync() => EncryptedSnapshot.DecryptAsync(_files["file.cms"], _files["out.db"], _files[file], secret, _ => { }, Token);
+            Task DecryptAsync()
+                => EncryptedSnapshot.DecryptAsync(_files["file.cms"], _files["out.db"], _files[file], secret, _ => { }, Token);
             Assert.Equal("RecipientKeyInvalid", (await Assert.ThrowsAsync<EtcdCertificateException>(DecryptAsync)).ErrorId);
         }
 
-        await EncryptedSnapshot.DecryptAsync(_files["file.cms"], _files["out.db"], _files["locked.key"], Secret("open sesame"), _ => { }, Token);
+        await EncryptedSnapshot.DecryptAsync(
+            _files["file.cms"], _files["out.db"], _files["locked.key"], Secret("open sesame"), _ => { }, Token);
         File.Move(_files["ops.key"], _files["no.crt"]);
-        Assert.Equal("RecipientCertificateInvalid", (await Assert.ThrowsAsync<EtcdCertificateException>(() => EncryptAsync("no.cms", "no"))).ErrorId);
+        Assert.Equal(
+            "RecipientCertificateInvalid",
+            (await Assert.ThrowsAsync<EtcdCertificateException>(() => EncryptAsync("no.cms", "no"))).ErrorId);
     }
 
     private static async Task<string> RefusalAsync(Func<Task> work) => (await Assert.ThrowsAsync<EtcdStagingException>(work)).ErrorId;
@@ -98,7 +118,9 @@ public sealed class EncryptedSnapshotTests : IDisposable
         using PemWithKey made = CertificateFactory.CreateCa(
             EtcdKeyAlgorithm.Rsa2048, Make.Now, Make.Year, newKey: algorithm => Make.SharedKey(algorithm, _recipients++));
         File.WriteAllText(_files[name + ".key"], Make.KeyText(made));
-        Assert.Equal(0, TestHost.Run("openssl", "req", "-x509", "-key", _files[name + ".key"], "-subj", "/CN=" + name, "-out", _files[name + ".crt"]));
+        Assert.Equal(
+            0,
+            TestHost.Run("openssl", "req", "-x509", "-key", _files[name + ".key"], "-subj", "/CN=" + name, "-out", _files[name + ".crt"]));
     }
 
     private Task EncryptAsync(string to, params string[] recipients) => EncryptedSnapshot.EncryptAsync(

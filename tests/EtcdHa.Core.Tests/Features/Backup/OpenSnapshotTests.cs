@@ -51,7 +51,8 @@ public sealed class OpenSnapshotTests : IDisposable
     [InlineData("cp a.db b.db; tar czf file a.db b.db", "tar -xf")]
     [InlineData("openssl enc -aes-256-cbc -pbkdf2 -k secret < a.db > file", "openssl enc -d")]
     [InlineData(
-        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a -keyout key -out crt 2>/dev/null; openssl cms -encrypt -binary -outform DER crt < a.db > file",
+        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a -keyout key -out crt 2>/dev/null; "
+            + "openssl cms -encrypt -binary -outform DER crt < a.db > file",
         "Unprotect-EtcdSnapshot")]
     public void Another_known_format_is_not_reported_as_damage(string make, string command)
     {
@@ -63,7 +64,8 @@ public sealed class OpenSnapshotTests : IDisposable
 
     internal static void Run(TemporaryFolder folder, string script, string argument)
     {
-        Assert.SkipUnless(((string[])["zip", "unzip", "zstd", "xz"]).All(tool => File.Exists("/usr/bin/" + tool)), "needs zip, unzip, zstd and xz");
+        Assert.SkipUnless(
+            ((string[])["zip", "unzip", "zstd", "xz"]).All(tool => File.Exists("/usr/bin/" + tool)), "needs zip, unzip, zstd and xz");
         using Process shell = Process.Start(new ProcessStartInfo("sh", ["-ec", script, argument]) { WorkingDirectory = folder.Path })!;
         shell.WaitForExit();
         Assert.Equal(0, shell.ExitCode);

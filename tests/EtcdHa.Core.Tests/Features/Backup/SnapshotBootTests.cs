@@ -29,7 +29,8 @@ public sealed class SnapshotBootTests : IDisposable
 
         BootedSnapshot booted = await BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), reported.Add);
 
-        JsonElement member = JsonDocument.Parse(Golden.Text(Snapshots + "endpoint-hashkv.json").Split('\n')[0]).RootElement[0].GetProperty("HashKV");
+        JsonElement member =
+            JsonDocument.Parse(Golden.Text(Snapshots + "endpoint-hashkv.json").Split('\n')[0]).RootElement[0].GetProperty("HashKV");
         Assert.Equal(member.GetProperty("hash").GetUInt32(), booted.Hash.Hash);
         Assert.Equal(member.GetProperty("compact_revision").GetInt64(), booted.Hash.CompactRevision);
         Assert.StartsWith("3.", booted.Version, StringComparison.Ordinal);
@@ -117,6 +118,7 @@ public sealed class SnapshotBootTests : IDisposable
         EtcdTopology topology = Samples.Guide() with { DataDirectory = etcd.DataDirectory(0) };
         await using FileStream file = File.OpenRead(path);
         return await new SnapshotBoot(host.Session, topology, topology.Members[0]).RunAsync(
-            file, Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(file)), hasChecksum: true, progress, TestContext.Current.CancellationToken);
+            file, Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(file)), hasChecksum: true, progress,
+            TestContext.Current.CancellationToken);
     }
 }

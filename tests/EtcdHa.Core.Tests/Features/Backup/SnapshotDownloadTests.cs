@@ -29,7 +29,8 @@ public sealed class SnapshotDownloadTests : IDisposable
         var reported = new List<(long Came, long All)>();
         var health = new FakeHealth
         {
-            Snapshot = file => new EtcdHealthClient().SaveSnapshotAsync(cluster.Endpoints[0], credentials, file, (came, all) => reported.Add((came, all))),
+            Snapshot = file => new EtcdHealthClient()
+                .SaveSnapshotAsync(cluster.Endpoints[0], credentials, file, (came, all) => reported.Add((came, all))),
         };
 
         EtcdSnapshot read = await SaveAsync(health);

@@ -11,11 +11,20 @@ public sealed class CaRotatorTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(null, EtcdCaRotationPhase.All, "snapshot record-rotation create-ca trust-both-cas check-trust switch-signer reissue-certificates check-certificates remove-outgoing-ca compare-data delete-outgoing-key")]
+    [InlineData(
+        null,
+        EtcdCaRotationPhase.All,
+        "snapshot record-rotation create-ca trust-both-cas check-trust switch-signer reissue-certificates check-certificates "
+            + "remove-outgoing-ca compare-data delete-outgoing-key")]
     [InlineData(null, EtcdCaRotationPhase.TrustBoth, "snapshot record-rotation create-ca trust-both-cas")]
-    [InlineData(EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, "record-rotation check-trust switch-signer reissue-certificates")]
-    [InlineData(EtcdCaRotationPhase.RemoveOldCa, EtcdCaRotationPhase.All, "record-rotation check-certificates remove-outgoing-ca compare-data delete-outgoing-key")]
-    public void A_run_lists_the_phases_from_the_last_started_pass_onward(EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, string expected)
+    [InlineData(
+        EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, "record-rotation check-trust switch-signer reissue-certificates")]
+    [InlineData(
+        EtcdCaRotationPhase.RemoveOldCa,
+        EtcdCaRotationPhase.All,
+        "record-rotation check-certificates remove-outgoing-ca compare-data delete-outgoing-key")]
+    public void A_run_lists_the_phases_from_the_last_started_pass_onward(
+        EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, string expected)
         => Assert.Equal(expected, string.Join(' ', Phases(new() { Begun = begun }, new() { Phase = requested }).Select(phase => phase.Id)));
 
     // A host's ca.key is the new key by then, and a copy of it would replace the only copy of the old key.
@@ -23,8 +32,10 @@ public sealed class CaRotatorTests
     [InlineData(null, false, true)]
     [InlineData(EtcdCaRotationPhase.Reissue, false, false)]
     [InlineData(EtcdCaRotationPhase.TrustBoth, true, false)]
-    public void The_key_on_a_host_is_kept_as_the_old_key_only_before_the_new_CA_has_signed(EtcdCaRotationPhase? begun, bool isRollback, bool isKept)
-        => Assert.Equal(isKept, Phases(new() { Begun = begun, HasOldKey = false }, new() { IsRollback = isRollback }).Any(p => p.Id == "keep-old-key"));
+    public void The_key_on_a_host_is_kept_as_the_old_key_only_before_the_new_CA_has_signed(
+        EtcdCaRotationPhase? begun, bool isRollback, bool isKept)
+        => Assert.Equal(
+            isKept, Phases(new() { Begun = begun, HasOldKey = false }, new() { IsRollback = isRollback }).Any(p => p.Id == "keep-old-key"));
 
     // A rollback runs the passes from the new CA to the old one, so its TrustBoth undoes an interrupted RemoveOldCa.
     [Theory]
@@ -40,7 +51,8 @@ public sealed class CaRotatorTests
         EtcdCaRotationPhase? begun, bool isOldCaExpired, bool isRollback, bool isRestarted)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
-        var server = new ApiServerHost(await cluster.Hosts.OpenAsync(cluster.Member, Token), null!, TimeSpan.Zero, cluster.Context().Log, TimeProvider.System);
+        var server = new ApiServerHost(
+            await cluster.Hosts.OpenAsync(cluster.Member, Token), null!, TimeSpan.Zero, cluster.Context().Log, TimeProvider.System);
         await server.InspectAsync(Token);
         var state = new RotationState
         {
@@ -73,5 +85,6 @@ public sealed class CaRotatorTests
     }
 
     private static Phase[] Phases(RotationState state, RotationRequest request)
-        => [.. new CaRotationProcedure(new(Make.Topology(), Path.GetFullPath("/staging"), null!, null!), request).PhasesOf(state).Where(phase => phase.IsNeeded)];
+        => [.. new CaRotationProcedure(new(Make.Topology(), Path.GetFullPath("/staging"), null!, null!), request).PhasesOf(state)
+            .Where(phase => phase.IsNeeded)];
 }

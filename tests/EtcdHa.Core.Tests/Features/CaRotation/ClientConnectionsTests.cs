@@ -41,7 +41,11 @@ public sealed class ClientConnectionsTests
         using var client = new TcpClient(listener.LocalEndpoint.AddressFamily);
         await client.ConnectAsync(IPAddress.Parse(address), port, TestContext.Current.CancellationToken);
 
-        Assert.Equal([IPAddress.Parse(address)], await host.Session.QueryAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
-        Assert.Equal([IPAddress.Parse(address)], await host.Session.QueryAsync(ClientConnections.OutgoingQuery(port), TestContext.Current.CancellationToken));
+        Assert.Equal(
+            [IPAddress.Parse(address)],
+            await host.Session.QueryAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
+        Assert.Equal(
+            [IPAddress.Parse(address)],
+            await host.Session.QueryAsync(ClientConnections.OutgoingQuery(port), TestContext.Current.CancellationToken));
     }
 }

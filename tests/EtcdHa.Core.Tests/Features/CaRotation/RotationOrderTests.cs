@@ -24,7 +24,8 @@ public sealed class RotationOrderTests
     [InlineData(Reissue, TrustBoth, false)]
     [InlineData(Reissue, RemoveOldCa, true)]
     [InlineData(RemoveOldCa, Reissue, false)]
-    public void A_single_pass_is_allowed_only_if_it_is_the_current_or_the_next_pass(EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, bool isItsTurn)
+    public void A_single_pass_is_allowed_only_if_it_is_the_current_or_the_next_pass(
+        EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, bool isItsTurn)
     {
         if (isItsTurn)
         {
@@ -32,11 +33,14 @@ public sealed class RotationOrderTests
         }
         else
         {
-            Assert.Equal("CaRotationOutOfOrder", Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(begun, requested, isRollback: false)).ErrorId);
+            Assert.Equal(
+                "CaRotationOutOfOrder",
+                Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(begun, requested, isRollback: false)).ErrorId);
         }
     }
 
     [Fact]
     public void A_rollback_is_refused_if_no_rotation_has_started()
-        => Assert.Equal("CaRotationOutOfOrder", Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(null, All, isRollback: true)).ErrorId);
+        => Assert.Equal(
+            "CaRotationOutOfOrder", Assert.Throws<EtcdClusterException>(() => RotationOrder.Of(null, All, isRollback: true)).ErrorId);
 }

@@ -115,7 +115,8 @@ public sealed class CertificateInspectorTests : IDisposable
         host.Install("ip", "echo '10.0.0.7 via 10.9.0.1 dev eth1 src 10.9.0.6 uid 0 '");
         EtcdTopology topology = TopologyOf("127.0.0.1");
 
-        EtcdCertificateStatus[] rows = await InspectAsync(host, topology with { Members = [.. topology.Members, new("infra1", "10.0.0.7")], ClientPort = 1, PeerPort = 2 });
+        EtcdCertificateStatus[] rows = await InspectAsync(
+            host, topology with { Members = [.. topology.Members, new("infra1", "10.0.0.7")], ClientPort = 1, PeerPort = 2 });
 
         EtcdCertificateFinding finding = Assert.Single(Of(rows, EtcdCertificateSource.Host, "etcd/peer").Findings);
         Assert.Equal(EtcdCertificateState.PeerAddressNotInSan, finding.State);
@@ -144,7 +145,9 @@ public sealed class CertificateInspectorTests : IDisposable
         await Inspector(host).InspectApiServerAsync(Place(TopologyOf("127.0.0.1")), TestHost.Target, rows.Add);
 
         Assert.Equal([Pki + "etcd/ca.crt", "/etc/other/client.pem"], rows.Select(r => r.Path));
-        Assert.Equal((EtcdCertificateState.Expiring, EtcdCheckSeverity.Error, 3, true), (rows[1].State, rows[1].Severity, rows[1].DaysLeft, rows[1].HasMatchingKey));
+        Assert.Equal(
+            (EtcdCertificateState.Expiring, EtcdCheckSeverity.Error, 3, true),
+            (rows[1].State, rows[1].Severity, rows[1].DaysLeft, rows[1].HasMatchingKey));
     }
 
     // With TLS 1.2, a member refuses a client without a certificate before the handshake completes.
@@ -159,7 +162,8 @@ public sealed class CertificateInspectorTests : IDisposable
         string port = $"{Random.Shared.Next(20000, 30000)}";
         File.WriteAllText(pem, certificate + "\n" + key);
         using Process server = Process.Start(new ProcessStartInfo(
-            "openssl", ["s_server", "-accept", "127.0.0.1:" + port, "-cert", pem, "-key", pem, "-Verify", "1", "-verify_return_error", version])
+            "openssl",
+            ["s_server", "-accept", "127.0.0.1:" + port, "-cert", pem, "-key", pem, "-Verify", "1", "-verify_return_error", version])
         { RedirectStandardOutput = true, RedirectStandardInput = true, RedirectStandardError = true })!;
         try
         {
@@ -167,7 +171,8 @@ public sealed class CertificateInspectorTests : IDisposable
             {
             }
 
-            string shown = await ServedCertificate.ReadAsync(new EtcdEndpoint(new Uri("https://127.0.0.1:" + port)), null, TestContext.Current.CancellationToken);
+            string shown = await ServedCertificate.ReadAsync(
+                new EtcdEndpoint(new Uri("https://127.0.0.1:" + port)), null, TestContext.Current.CancellationToken);
 
             Assert.Equal(certificate, shown.Trim());
         }
@@ -188,7 +193,8 @@ public sealed class CertificateInspectorTests : IDisposable
     private static EtcdCertificateStatus Place(EtcdTopology topology)
         => new() { Topology = topology, Member = topology.Members[0], Source = default, Name = "", Path = "" };
 
-    private static CertificateInspector Inspector(TestHost host) => new(host.Connector, Review, OperationLog.Silent, TestContext.Current.CancellationToken);
+    private static CertificateInspector Inspector(TestHost host)
+        => new(host.Connector, Review, OperationLog.Silent, TestContext.Current.CancellationToken);
 
     private static async Task<EtcdCertificateStatus[]> InspectAsync(TestHost host, EtcdTopology topology, bool directFirst = true)
     {

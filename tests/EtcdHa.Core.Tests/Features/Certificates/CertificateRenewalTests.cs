@@ -75,7 +75,8 @@ public sealed class CertificateRenewalTests
         Assert.True(File.Exists(cluster[0][MemberSteps.ManifestPath]));
         await cluster.RenewAsync(names: ["etcd/peer"]);
         Assert.Empty(cluster.Failures);
-        await PeerCertificate.RequireValidAsync(cluster[0].Session, valid, member, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
+        await PeerCertificate.RequireValidAsync(
+            cluster[0].Session, valid, member, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
     }
 
     // The host has the new key and the old certificate, as after a power cut between the two writes.
@@ -210,7 +211,8 @@ public sealed class CertificateRenewalTests
         string old = cluster.SerialOf(0, "etcd/server");
         string key = File.ReadAllText(cluster.Folder.CaKeyPath);
         File.Delete(cluster.Folder.CaKeyPath);
-        await cluster.Folder.Requests(cluster.Topology, member).EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
+        await cluster.Folder.Requests(cluster.Topology, member)
+            .EnsureAsync(CertificateReplacement.None, TestContext.Current.CancellationToken);
 
         // The staged certificates are those of the host, so new keys and CSRs are created. They are kept until they are signed.
         MemberRenewal found = await cluster.ObserveRenewalAsync();

@@ -30,7 +30,8 @@ public sealed class ApiServerRolloutTests
     {
         FakeServer chosen = new("a");
 
-        Assert.Equal((restarted, errorId), await RunAsync(new([chosen, new FakeServer(other)], TimeSpan.Zero, TimeProvider.System), [chosen]));
+        Assert.Equal(
+            (restarted, errorId), await RunAsync(new([chosen, new FakeServer(other)], TimeSpan.Zero, TimeProvider.System), [chosen]));
     }
 
     [Theory]
@@ -44,7 +45,9 @@ public sealed class ApiServerRolloutTests
         List<string> restarted = [];
 
         var failures = await ApiServerRollout.RestartAllAsync<FakeServer>(
-            [.. given.Split(' ').Select(text => new FakeServer(text))], server => server.ApplyAsync(restarted), TestContext.Current.CancellationToken);
+            [.. given.Split(' ').Select(text => new FakeServer(text))],
+            server => server.ApplyAsync(restarted),
+            TestContext.Current.CancellationToken);
 
         Assert.Equal((tried, failed), (string.Join(' ', restarted), string.Join(' ', failures.Select(failure => failure.Host))));
     }
@@ -62,7 +65,8 @@ public sealed class ApiServerRolloutTests
     private static async Task<(string Restarted, string? ErrorId)> RunAsync(ApiServerRollout rollout, FakeServer[] chosen)
     {
         List<string> restarted = [];
-        Exception? error = await Record.ExceptionAsync(() => rollout.RunAsync(chosen, s => s.NeedsRestart, s => s.ApplyAsync(restarted), TestContext.Current.CancellationToken));
+        Exception? error = await Record.ExceptionAsync(
+            () => rollout.RunAsync(chosen, s => s.NeedsRestart, s => s.ApplyAsync(restarted), TestContext.Current.CancellationToken));
         return (string.Join(' ', restarted), error is null ? null : Assert.IsType<EtcdHostException>(error).ErrorId);
     }
 

@@ -32,13 +32,19 @@ public sealed class ClientFilesTests
         Assert.Equal(before, host.Snapshot());
         Assert.Equal(
             [Pki + "/apiserver-etcd-client.crt", Pki + "/apiserver-etcd-client.key", Pki + "/etcd/ca.crt"],
-            Directory.GetFiles(host[Pki], "*", SearchOption.AllDirectories).Select(f => f[host.Root.Length..]).Order(StringComparer.Ordinal));
+            Directory.GetFiles(host[Pki], "*", SearchOption.AllDirectories)
+                .Select(f => f[host.Root.Length..])
+                .Order(StringComparer.Ordinal));
         Assert.Equal(
             ["0:0 644 regular file", "0:0 644 regular file", "0:0 600 regular file"],
             new[] { first.CaFile, first.CertFile, first.KeyFile }.Select(host.Stat));
-        Assert.Equal(Client.Files.Select(f => Encoding.ASCII.GetString(f.Content.Span)), new[] { first.CaFile, first.CertFile, first.KeyFile }.Select(host.Read));
+        Assert.Equal(
+            Client.Files.Select(f => Encoding.ASCII.GetString(f.Content.Span)),
+            new[] { first.CaFile, first.CertFile, first.KeyFile }.Select(host.Read));
         Assert.Equal("0:0 755 directory", host.Stat(Pki + "/etcd"));
-        Assert.Equal((TestHost.HostName, Client.Member, Client.NotAfter, "/staging"), (first.HostName, first.SourceMember, first.NotAfter, first.StagingPath));
+        Assert.Equal(
+            (TestHost.HostName, Client.Member, Client.NotAfter, "/staging"),
+            (first.HostName, first.SourceMember, first.NotAfter, first.StagingPath));
         Assert.Empty(host.StagingDirectories);
     }
 
@@ -83,7 +89,9 @@ public sealed class ClientFilesTests
             new StepTools(OperationLog.Silent), TestContext.Current.CancellationToken);
 
         Assert.Equal(EtcdChange.Updated, renewed.Status);
-        Assert.Equal([Pki + "/apiserver-etcd-client.crt", Pki + "/apiserver-etcd-client.key"], renewed.Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => s.Target));
+        Assert.Equal(
+            [Pki + "/apiserver-etcd-client.crt", Pki + "/apiserver-etcd-client.key"],
+            renewed.Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => s.Target));
     }
 
     [Theory]
@@ -113,7 +121,8 @@ public sealed class ClientFilesTests
             Make.Now.AddYears(1));
     }
 
-    private static Task<EtcdClientFiles> CopyAsync(TestHost host, string directory = Pki, bool replaceCa = false) => ClientFilesCopier.CopyAsync(
-        host.Session, Cluster, Client, ClientSteps.CertificatesDirectory(directory), replaceCa, new StepTools(OperationLog.Silent),
-        TestContext.Current.CancellationToken);
+    private static Task<EtcdClientFiles> CopyAsync(TestHost host, string directory = Pki, bool replaceCa = false)
+        => ClientFilesCopier.CopyAsync(
+            host.Session, Cluster, Client, ClientSteps.CertificatesDirectory(directory), replaceCa, new StepTools(OperationLog.Silent),
+            TestContext.Current.CancellationToken);
 }

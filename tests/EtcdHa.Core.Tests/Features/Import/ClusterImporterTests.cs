@@ -38,7 +38,9 @@ public sealed class ClusterImporterTests
         ImportedStaging.RequireEmptyOrImported(cluster.StagingPath);
         Stage(found, cluster.StagingPath);
         ImportedStaging.RequireEmptyOrImported(cluster.StagingPath);
-        Assert.DoesNotContain(Directory.EnumerateFiles(cluster.StagingPath, "*", SearchOption.AllDirectories), f => File.ReadAllText(f).Contains("PRIVATE KEY", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            Directory.EnumerateFiles(cluster.StagingPath, "*", SearchOption.AllDirectories),
+            f => File.ReadAllText(f).Contains("PRIVATE KEY", StringComparison.Ordinal));
         cluster.Topology = found.Topology;
         Assert.Equal([], (await cluster.PlanAsync()).Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => $"{s}"));
     }
@@ -71,7 +73,9 @@ public sealed class ClusterImporterTests
         Assert.Equal("infra0", found.Topology.CaKeyHost);
         string staging = cluster.StagingPath + "-again";
         Stage(found, staging);
-        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(Path.Combine(staging, "pki/etcd/ca.key")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+        Assert.True(
+            OperatingSystem.IsWindows()
+            || File.GetUnixFileMode(Path.Combine(staging, "pki/etcd/ca.key")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
 
         File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/ca.key"]);
         var missing = await Assert.ThrowsAsync<EtcdCertificateException>(() => ImportAsync(cluster, includeAuthorityKey: true));
@@ -104,7 +108,8 @@ public sealed class ClusterImporterTests
     public async Task The_settings_of_a_service_are_imported_or_named_in_a_warning()
     {
         await using TestCluster cluster = await BuiltAsync(1);
-        cluster.StartEtcd("infra0", [.. Flags(cluster, "infra0"), "--max-request-bytes", "10485760", "--client-crl-file=/etc/etcd/crl.pem"]);
+        cluster.StartEtcd(
+            "infra0", [.. Flags(cluster, "infra0"), "--max-request-bytes", "10485760", "--client-crl-file=/etc/etcd/crl.pem"]);
         File.Delete(cluster.Host[MemberSteps.ManifestPath]);
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
@@ -134,7 +139,9 @@ public sealed class ClusterImporterTests
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
-        Assert.Equal([new("max-request-bytes", "10485760")], found.Topology.ExtraArgs.Where(a => a.Name.StartsWith("max-", StringComparison.Ordinal)));
+        Assert.Equal(
+            [new("max-request-bytes", "10485760")],
+            found.Topology.ExtraArgs.Where(a => a.Name.StartsWith("max-", StringComparison.Ordinal)));
         Assert.Contains(found.Warnings, warning => warning.Contains(": discovery-password.", StringComparison.Ordinal));
     }
 
@@ -142,7 +149,8 @@ public sealed class ClusterImporterTests
     public async Task A_guessed_Kubernetes_version_causes_a_warning()
     {
         await using TestCluster cluster = await BuiltAsync(1);
-        async Task<bool> WarnsAsync() => (await ImportAsync(cluster))!.Warnings.Any(w => w.Contains("-KubernetesVersion", StringComparison.Ordinal));
+        async Task<bool> WarnsAsync()
+            => (await ImportAsync(cluster))!.Warnings.Any(w => w.Contains("-KubernetesVersion", StringComparison.Ordinal));
 
         Assert.False(await WarnsAsync());
         File.Delete(cluster.Host[MemberSteps.ManifestPath]);
@@ -201,7 +209,8 @@ public sealed class ClusterImporterTests
     public async Task A_host_without_TLS_certificates_or_etcd_is_refused_with_the_reason()
     {
         await using TestCluster cluster = await BuiltAsync(1);
-        async Task RefusedAsync(string id) => Assert.Equal(id, (await Assert.ThrowsAnyAsync<EtcdHaException>(() => ImportAsync(cluster))).ErrorId);
+        async Task RefusedAsync(string id)
+            => Assert.Equal(id, (await Assert.ThrowsAnyAsync<EtcdHaException>(() => ImportAsync(cluster))).ErrorId);
 
         cluster.StartEtcd("infra0", "--listen-client-urls=http://10.0.0.6:2379");
         await RefusedAsync("EtcdTlsDisabled");
@@ -230,7 +239,8 @@ public sealed class ClusterImporterTests
     {
         await using TestCluster cluster = await BuiltAsync(1);
         string old = cluster.Topology.DataDirectory, restored = old + ".restored";
-        string manifest = cluster.Host.Read(MemberSteps.ManifestPath).Replace($" path: {old}\n", $" path: {restored}\n", StringComparison.Ordinal);
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath)
+            .Replace($" path: {old}\n", $" path: {restored}\n", StringComparison.Ordinal);
         cluster.Host.Write(MemberSteps.ManifestPath, manifest, "600");
         cluster.Host.Write(old + "/member/wal/0.wal", "");
         cluster.Host.Write(restored + "/member/wal/0.wal", "");
@@ -244,7 +254,8 @@ public sealed class ClusterImporterTests
     {
         const string Flag = "    - --force-new-cluster\n";
         await using TestCluster cluster = await BuiltAsync(1);
-        string manifest = cluster.Host.Read(MemberSteps.ManifestPath).Replace("    - etcd\n", "    - etcd\n" + Flag, StringComparison.Ordinal);
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath)
+            .Replace("    - etcd\n", "    - etcd\n" + Flag, StringComparison.Ordinal);
         cluster.Host.Write(MemberSteps.ManifestPath, manifest, "600");
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
@@ -299,32 +310,47 @@ public sealed class ClusterImporterTests
     }
 
     private static IReadOnlyList<EtcdClusterMember> Listed(TestCluster cluster)
-        => [.. cluster.Topology.Members.Reverse().Select((m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(cluster.Topology)], [m.ClientUrl(cluster.Topology)], IsLearner: false))];
+        => [.. cluster.Topology.Members.Reverse().Select((m, i) => new EtcdClusterMember(
+            $"{i}", m.Name, [m.PeerUrl(cluster.Topology)], [m.ClientUrl(cluster.Topology)], IsLearner: false))];
 
     private sealed class MemberList(IReadOnlyList<EtcdClusterMember> members) : IEtcdHealthClient
     {
         public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint,
+            EtcdClientCredentials credentials,
+            TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
             => Task.FromResult(members);
 
         public Task<EtcdEndpointHealth> CheckAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
-            => Task.FromResult(new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = TimeSpan.Zero, ClusterId = "beef", Version = "3.6.8" });
+            EtcdEndpoint endpoint,
+            EtcdClientCredentials credentials,
+            TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
+            => Task.FromResult(
+                new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = TimeSpan.Zero, ClusterId = "beef", Version = "3.6.8" });
 
         public Task MoveLeaderAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task ChangeMembersAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task<EtcdDataHash> HashAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint, EtcdClientCredentials credentials, long revision, TimeSpan? commandTimeout = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task SaveSnapshotAsync(
-            EtcdEndpoint endpoint, EtcdClientCredentials credentials, Stream destination, Action<long, long>? progress = null, CancellationToken cancellationToken = default)
+            EtcdEndpoint endpoint,
+            EtcdClientCredentials credentials,
+            Stream destination,
+            Action<long, long>? progress = null,
+            CancellationToken cancellationToken = default)
             => throw new NotSupportedException();
 
         public Task<T> CallAsync<T>(

@@ -40,7 +40,8 @@ public sealed class ClusterRefresherTests
         await using TestCluster cluster = await BuiltAsync();
         File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/ca.key"]);
 
-        EtcdTopology refreshed = await RefreshAsync(cluster, cluster.Topology with { InitialClusterToken = "before-restore", ClusterId = "a1" });
+        EtcdTopology refreshed =
+            await RefreshAsync(cluster, cluster.Topology with { InitialClusterToken = "before-restore", ClusterId = "a1" });
 
         Assert.Equal(
             (cluster.Topology.ClusterId, cluster.Topology.InitialClusterToken, EtcdTopology.NoCaKeyHost),

@@ -21,7 +21,8 @@ public sealed class ImportedStagingTests : IDisposable
         string key = Path.Combine(staging, "infra0/pki/etcd/server.key");
         Directory.CreateDirectory(Path.GetDirectoryName(key)!);
         File.WriteAllText(key, "");
-        Assert.Equal("StagingFolderNotEmpty", Assert.Throws<EtcdStagingException>(() => ImportedStaging.RequireEmptyOrImported(staging)).ErrorId);
+        Assert.Equal(
+            "StagingFolderNotEmpty", Assert.Throws<EtcdStagingException>(() => ImportedStaging.RequireEmptyOrImported(staging)).ErrorId);
     }
 
     public void Dispose() => _folder.Dispose();

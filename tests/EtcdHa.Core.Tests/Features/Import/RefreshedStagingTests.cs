@@ -72,7 +72,8 @@ public sealed class RefreshedStagingTests : IDisposable
         topology.Members.ToDictionary(
             member => member.Name,
             IReadOnlyDictionary<string, string> (member)
-                => KubeadmCertificates.LeafNames.ToDictionary(name => name, name => File.ReadAllText(folder.CertificatePath(member, name)))));
+                => KubeadmCertificates.LeafNames.ToDictionary(
+                    name => name, name => File.ReadAllText(folder.CertificatePath(member, name)))));
 
     private async Task<StagingFolder> StageAsync(string name)
     {

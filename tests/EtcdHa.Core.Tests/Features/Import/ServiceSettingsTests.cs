@@ -11,7 +11,13 @@ public sealed class ServiceSettingsTests
     {
         (EtcdNameValue[] portable, string[] leftOut) = ServiceSettings.Read(
             ["etcd", "--name=a", "--max-wals", "7", "--peer-cert-allowed-cn=old", "--client-cert-auth"],
-            ["ETCD_MAX_WALS=8", "ETCD_MAX_REQUEST_BYTES=10485760", "ETCD_VERSION=3.5.16", "ETCD_LOG_OUTPUTS=/var/log/etcd", "ETCD_LOG_FORMAT=json"],
+            [
+                "ETCD_MAX_WALS=8",
+                "ETCD_MAX_REQUEST_BYTES=10485760",
+                "ETCD_VERSION=3.5.16",
+                "ETCD_LOG_OUTPUTS=/var/log/etcd",
+                "ETCD_LOG_FORMAT=json",
+            ],
             null).For(Image);
 
         Assert.Equal([new("max-request-bytes=10485760"), new("max-wals=7")], portable);

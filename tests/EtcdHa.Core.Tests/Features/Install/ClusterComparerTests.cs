@@ -48,16 +48,21 @@ public sealed class ClusterComparerTests
         string manifest = cluster.Host.Read(MemberSteps.ManifestPath);
         cluster.Host.Write(
             MemberSteps.ManifestPath,
-            manifest.Replace("--snapshot-count=10000", "--snapshot-count=5", StringComparison.Ordinal).Replace("registry.k8s.io/etcd", "registry.example/etcd", StringComparison.Ordinal),
+            manifest.Replace("--snapshot-count=10000", "--snapshot-count=5", StringComparison.Ordinal)
+                .Replace("registry.k8s.io/etcd", "registry.example/etcd", StringComparison.Ordinal),
             "600");
 
         Wording.Approve(await CompareAsync(cluster));
 
-        cluster.Host.Write(MemberSteps.ManifestPath, manifest.Replace("hostNetwork: true", "hostNetwork: false", StringComparison.Ordinal), "600");
+        cluster.Host.Write(
+            MemberSteps.ManifestPath, manifest.Replace("hostNetwork: true", "hostNetwork: false", StringComparison.Ordinal), "600");
         Assert.Contains("Manifest /etc/kubernetes/manifests/etcd.yaml: ", (await CompareAsync(cluster))[0], StringComparison.Ordinal);
 
         // An escape sequence that would clear the terminal, in YAML notation.
-        cluster.Host.Write(MemberSteps.ManifestPath, manifest.Replace("- --snapshot-count=10000", "- \"--snapshot-count=\\e[2J\"", StringComparison.Ordinal), "600");
+        cluster.Host.Write(
+            MemberSteps.ManifestPath,
+            manifest.Replace("- --snapshot-count=10000", "- \"--snapshot-count=\\e[2J\"", StringComparison.Ordinal),
+            "600");
         Assert.Equal("ManifestFlag --snapshot-count: \uFFFD[2J, expected 10000", (await CompareAsync(cluster))[0]);
 
         cluster.Host.Write(MemberSteps.ManifestPath, "not a pod\n", "600");
@@ -77,8 +82,10 @@ public sealed class ClusterComparerTests
         await cluster.RunAsync(plan);
         Assert.Equal(reordered, cluster.Host.Read(MemberSteps.ManifestPath));
 
-        cluster.Host.Write(MemberSteps.ManifestPath, reordered.Replace("hostNetwork: true", "hostNetwork: false", StringComparison.Ordinal), "600");
-        Assert.DoesNotContain("--name", (await RowsAsync(cluster)).Single(r => r.Kind == EtcdDifferenceKind.Manifest).Actual, StringComparison.Ordinal);
+        cluster.Host.Write(
+            MemberSteps.ManifestPath, reordered.Replace("hostNetwork: true", "hostNetwork: false", StringComparison.Ordinal), "600");
+        Assert.DoesNotContain(
+            "--name", (await RowsAsync(cluster)).Single(r => r.Kind == EtcdDifferenceKind.Manifest).Actual, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -90,7 +97,10 @@ public sealed class ClusterComparerTests
 
         IReadOnlyList<string> rows = await CompareAsync(cluster);
 
-        Assert.Contains(rows, r => r.StartsWith("Certificate /etc/kubernetes/pki/etcd/server.crt: ", StringComparison.Ordinal) && r.Contains("db.example", StringComparison.Ordinal));
+        Assert.Contains(
+            rows,
+            r => r.StartsWith("Certificate /etc/kubernetes/pki/etcd/server.crt: ", StringComparison.Ordinal)
+                && r.Contains("db.example", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -102,7 +112,8 @@ public sealed class ClusterComparerTests
 
         IReadOnlyList<string> rows = await CompareAsync(cluster);
 
-        Wording.Approve(rows.Where(r => r.Contains("/etcd/peer.key:", StringComparison.Ordinal) || r.Contains("/etcd/ca.crt:", StringComparison.Ordinal)));
+        Wording.Approve(rows.Where(
+            r => r.Contains("/etcd/peer.key:", StringComparison.Ordinal) || r.Contains("/etcd/ca.crt:", StringComparison.Ordinal)));
         Assert.DoesNotContain(rows, r => r.Contains("PRIVATE", StringComparison.Ordinal));
     }
 
@@ -119,7 +130,11 @@ public sealed class ClusterComparerTests
 
         EtcdDifference[] foreign = [.. rows.Where(r => r.Kind == EtcdDifferenceKind.UnexpectedFile)];
         Assert.Equal(
-            [("/etc/kubernetes/manifests/etcd.yaml.bak", EtcdCheckSeverity.Warning), ("/etc/kubernetes/pki/etcd/ca.key", EtcdCheckSeverity.Error), ("/etc/kubernetes/pki/etcd/notes.txt", EtcdCheckSeverity.Warning)],
+            [
+                ("/etc/kubernetes/manifests/etcd.yaml.bak", EtcdCheckSeverity.Warning),
+                ("/etc/kubernetes/pki/etcd/ca.key", EtcdCheckSeverity.Error),
+                ("/etc/kubernetes/pki/etcd/notes.txt", EtcdCheckSeverity.Warning),
+            ],
             foreign.Select(r => (r.Target, r.Severity)).Order());
     }
 
@@ -132,7 +147,8 @@ public sealed class ClusterComparerTests
 
         IReadOnlyList<string> rows = await CompareAsync(cluster);
 
-        Assert.StartsWith("File /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf: sha256 ", rows[0], StringComparison.Ordinal);
+        Assert.StartsWith(
+            "File /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf: sha256 ", rows[0], StringComparison.Ordinal);
         Wording.Approve(rows[1]);
     }
 
@@ -150,7 +166,8 @@ public sealed class ClusterComparerTests
     {
         await using TestCluster cluster = await BuiltAsync();
         await using var hosts = cluster.Connections();
-        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(cluster.Context(hosts, new FakeHealth { IsHealthy = (_, _) => false }))
+        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(
+            cluster.Context(hosts, new FakeHealth { IsHealthy = (_, _) => false }))
             .CompareAsync(cluster.Request(), TestContext.Current.CancellationToken);
 
         EtcdDifference row = Assert.Single(rows, r => r.Kind == EtcdDifferenceKind.Membership);
@@ -163,7 +180,8 @@ public sealed class ClusterComparerTests
         await using TestCluster cluster = await BuiltAsync();
         File.Move(cluster.Host[MemberSteps.ManifestPath], cluster.Host[MemberSteps.StoppedManifestPath]);
         await using var hosts = cluster.Connections();
-        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(cluster.Context(hosts, new FakeHealth { IsHealthy = (_, _) => false }))
+        IReadOnlyList<EtcdDifference> rows = await new ClusterComparer(
+            cluster.Context(hosts, new FakeHealth { IsHealthy = (_, _) => false }))
             .CompareAsync(cluster.Request(), TestContext.Current.CancellationToken);
 
         EtcdDifference row = Assert.Single(rows);
@@ -218,6 +236,7 @@ public sealed class ClusterComparerTests
 
     private static async Task<IReadOnlyList<string>> CompareAsync(TestCluster cluster) =>
     [
-        .. (await RowsAsync(cluster)).Select(r => r.Kind == EtcdDifferenceKind.Process ? $"{r.Kind} {r.Target}: {r.Actual}" : r.ToString()["infra0: ".Length..]),
+        .. (await RowsAsync(cluster))
+            .Select(r => r.Kind == EtcdDifferenceKind.Process ? $"{r.Kind} {r.Target}: {r.Actual}" : r.ToString()["infra0: ".Length..]),
     ];
 }

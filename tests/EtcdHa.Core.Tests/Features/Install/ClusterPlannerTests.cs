@@ -62,7 +62,8 @@ public sealed class ClusterPlannerTests
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await TakeSingleStepsAsync(cluster);
         string manifest = cluster.Host.Read(MemberSteps.ManifestPath);
-        cluster.Host.Write(MemberSteps.ManifestPath, manifest.Replace("--snapshot-count=10000", "--snapshot-count=5", StringComparison.Ordinal), "600");
+        cluster.Host.Write(
+            MemberSteps.ManifestPath, manifest.Replace("--snapshot-count=10000", "--snapshot-count=5", StringComparison.Ordinal), "600");
         cluster.Host.Write("/etc/kubernetes/pki/etcd/server.key", cluster.Host.Read("/etc/kubernetes/pki/etcd/server.key"), "644");
 
         EtcdPlan plan = await cluster.PlanAsync();
@@ -82,9 +83,11 @@ public sealed class ClusterPlannerTests
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await TakeSingleStepsAsync(cluster);
-        foreach (string file in Directory.EnumerateFiles(cluster.Host["/etc/kubernetes/pki"], "*", SearchOption.AllDirectories).Where(f => !f.EndsWith("ca.crt", StringComparison.Ordinal)))
+        foreach (string file in Directory.EnumerateFiles(cluster.Host["/etc/kubernetes/pki"], "*", SearchOption.AllDirectories)
+            .Where(f => !f.EndsWith("ca.crt", StringComparison.Ordinal)))
         {
-            await File.AppendAllTextAsync(file, "-----BEGIN PRIVATE KEY-----\nMC4CAQAwBQYDK2VwBCIEIAAAAAAAAAAA\n", TestContext.Current.CancellationToken);
+            await File.AppendAllTextAsync(
+                file, "-----BEGIN PRIVATE KEY-----\nMC4CAQAwBQYDK2VwBCIEIAAAAAAAAAAA\n", TestContext.Current.CancellationToken);
         }
 
         EtcdPlan plan = await cluster.PlanAsync();
@@ -142,7 +145,8 @@ public sealed class ClusterPlannerTests
     internal static async Task TakeSingleStepsAsync(TestCluster cluster)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        EtcdTopology topology = TopologyStore.WithToken(cluster.Topology, RandomNumberGenerator.GetBytes) with { CaKeyHost = cluster.Member.Name };
+        EtcdTopology topology =
+            TopologyStore.WithToken(cluster.Topology, RandomNumberGenerator.GetBytes) with { CaKeyHost = cluster.Member.Name };
         cluster.Topology = topology;
         DateTimeOffset now = DateTimeOffset.UtcNow;
         var folder = new StagingFolder(cluster.StagingPath);
@@ -155,7 +159,9 @@ public sealed class ClusterPlannerTests
         var target = new MemberTarget(topology, cluster.Member, session.HostName, cluster.StagingPath);
         var tools = new StepTools(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(2), Now = now };
         await KubeletInstaller.InstallAsync(session, target, new KubeletOptions(), tools, token);
-        await MemberFilesCopier.CopyAsync(session, target, MemberSteps.MemberFiles(topology, target.Member, PlannedFile.Of(pki), config, new(default)), false, tools, token);
+        await MemberFilesCopier.CopyAsync(
+            session, target, MemberSteps.MemberFiles(topology, target.Member, PlannedFile.Of(pki), config, new(default)),
+            false, tools, token);
         ExpectedFiles expected = StagedMember.Expect(cluster.StagingPath, cluster.Member, false);
         await StaticPodInstaller.InstallAsync(session, target, expected, EtcdManifestGenerator.Native, tools, token);
         Assert.Equal(EtcdManifest.Write(topology, cluster.Member), cluster.Host.Read(MemberSteps.ManifestPath));

@@ -33,7 +33,8 @@ public sealed class InstallProcedureClusterTests
         string[] before = [.. cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath))];
         EtcdPlan plan = await ChangedAsync(cluster);
 
-        EtcdOperation run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0", IsHealthy = (_, m) => _placed.Count == 0 || m.Name != "infra1" });
+        EtcdOperation run = await cluster.RunAsync(
+            plan, health: new FakeHealth { Leader = "infra0", IsHealthy = (_, m) => _placed.Count == 0 || m.Name != "infra1" });
 
         // The rollback of its manifest restarts infra1 a second time.
         Assert.Equal(["infra1", "infra1"], _placed);
@@ -63,7 +64,8 @@ public sealed class InstallProcedureClusterTests
         await using TestCluster cluster = await RunningAsync();
         EtcdPlan plan = await ChangedAsync(cluster);
 
-        EtcdOperation run = await cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (query, m) => query == 0 || m.Name != "infra2" });
+        EtcdOperation run =
+            await cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (query, m) => query == 0 || m.Name != "infra2" });
 
         Assert.Equal(["infra2"], _placed);
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
@@ -159,7 +161,8 @@ public sealed class InstallProcedureClusterTests
         await ChangedAsync(cluster);
 
         EtcdOperation run = await cluster.RunAsync(
-            context => new ComponentProcedure(context, cluster.Request(), new StaticPodComponent { IsAlone = true }), health: new FakeHealth { Leader = "infra0" });
+            context => new ComponentProcedure(context, cluster.Request(), new StaticPodComponent { IsAlone = true }),
+            health: new FakeHealth { Leader = "infra0" });
 
         Assert.Equal(["infra1", "infra2", "infra0"], _placed);
         Assert.Equal(_placed, run.Details.Cast<EtcdStaticPod>().Select(pod => pod.Member.Name));
@@ -204,7 +207,9 @@ public sealed class InstallProcedureClusterTests
 
         EtcdOperation run = await cluster.RunAsync(context => new ComponentProcedure(context, cluster.Request(), new KubeletComponent()));
 
-        Assert.Equal([EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], run.Details.Cast<EtcdKubeletService>().Select(row => row.Status));
+        Assert.Equal(
+            [EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged],
+            run.Details.Cast<EtcdKubeletService>().Select(row => row.Status));
         Assert.True(cluster.Prompts[^1].IsRoutine);
     }
 
@@ -254,7 +259,8 @@ public sealed class InstallProcedureClusterTests
     private static KeyValuePair<EtcdMember, Exception> Cause(TestCluster cluster)
         => Assert.Single(cluster.Failures, failure => failure.Value is not EtcdHaException { ErrorId: "MemberSkipped" });
 
-    private static void Fail(TestHost host) => host.Install("mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
+    private static void Fail(TestHost host)
+        => host.Install("mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
 
     private async Task<TestCluster> RunningAsync(int members = 3, bool hasKubelets = true)
     {

@@ -46,7 +46,9 @@ public sealed class InstallProcedureTests
         EtcdOperation run = await cluster.RunAsync(plan);
 
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
-        Assert.Equal(["create-configs", "create-certificates", "configure-kubelet", "copy-files", "create-manifests", "check-health"], run.Phases.Select(p => p.Id));
+        Assert.Equal(
+            ["create-configs", "create-certificates", "configure-kubelet", "copy-files", "create-manifests", "check-health"],
+            run.Phases.Select(p => p.Id));
         Assert.True(Assert.IsType<EtcdEndpointHealth>(Assert.Single(run.Details)).Healthy);
         Assert.NotNull(run.Topology.InitialClusterToken);
         EtcdRunJournal journal = Assert.Single(WorkstationJournal.Read(cluster.StagingPath));
@@ -110,7 +112,8 @@ public sealed class InstallProcedureTests
         EtcdPlan plan = await cluster.PlanAsync();
 
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(
-            () => cluster.RunAsync(plan, atPrompt: () => File.Delete(new StagingFolder(cluster.StagingPath).KubeadmConfigPath(cluster.Member))));
+            () => cluster.RunAsync(
+                plan, atPrompt: () => File.Delete(new StagingFolder(cluster.StagingPath).KubeadmConfigPath(cluster.Member))));
 
         Assert.Contains("workstation: ", error.Message, StringComparison.Ordinal);
         Assert.False(File.Exists(cluster.Host[MemberSteps.ManifestPath]));
@@ -130,7 +133,8 @@ public sealed class InstallProcedureTests
             bool reached = false;
             void Cut(string line)
             {
-                if (line.Contains(after ? " has finished: " : " is starting: ", StringComparison.Ordinal) && line.EndsWith(" " + target, StringComparison.Ordinal))
+                if (line.Contains(after ? " has finished: " : " is starting: ", StringComparison.Ordinal)
+                    && line.EndsWith(" " + target, StringComparison.Ordinal))
                 {
                     reached = true;
                     throw new EtcdClusterException(EtcdError.EtcdMemberListFailed, "workstation", "switched off");
@@ -156,21 +160,24 @@ public sealed class InstallProcedureTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public Task A_run_can_be_interrupted_and_finished_at_every_step(bool after) => A_run_that_is_interrupted_at_a_step_is_finished_by_running_the_same_plan_again(after);
+    public Task A_run_can_be_interrupted_and_finished_at_every_step(bool after)
+        => A_run_that_is_interrupted_at_a_step_is_finished_by_running_the_same_plan_again(after);
 
     [Fact]
     public async Task Fault02_A_host_that_fails_half_way_gets_no_manifest_and_the_next_run_finishes_it()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
-        cluster.Host.Install("mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
+        cluster.Host.Install(
+            "mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
 
         EtcdOperation run = await cluster.RunAsync(plan);
 
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
         Assert.Equal("HostDiskFull", Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]).ErrorId);
         Assert.Equal(["copy-files"], run.Phases.Where(p => p.Outcome == EtcdPhaseOutcome.Failed).Select(p => p.Id));
-        Assert.Equal(["create-manifests", "check-health"], run.Phases.Where(p => p.Outcome == EtcdPhaseOutcome.NotStarted).Select(p => p.Id));
+        Assert.Equal(
+            ["create-manifests", "check-health"], run.Phases.Where(p => p.Outcome == EtcdPhaseOutcome.NotStarted).Select(p => p.Id));
         Assert.False(File.Exists(cluster.Host[MemberSteps.ManifestPath]));
 
         cluster.Host.Install("mv", "exec /usr/bin/mv \"$@\"");

@@ -27,7 +27,10 @@ public sealed class InstallerTests
         Assert.True(InitialClusterState.IsNew(cluster.Host.Read(MemberSteps.ManifestPath)));
         Assert.True((await cluster.PlanAsync()).IsEmpty);
         EtcdPlan plan = await cluster.PlanAsync(new() { DisableBootstrap = true });
-        Assert.Contains("+    - --initial-cluster-state=existing", plan.Steps.Single(s => s.Target == MemberSteps.ManifestPath).Diff, StringComparison.Ordinal);
+        Assert.Contains(
+            "+    - --initial-cluster-state=existing",
+            plan.Steps.Single(s => s.Target == MemberSteps.ManifestPath).Diff,
+            StringComparison.Ordinal);
     }
 
     // A member that was repaired has an ID that the topology cannot compute. Only the member list in its database identifies it.
@@ -40,7 +43,8 @@ public sealed class InstallerTests
         await using TestCluster cluster = await CreateAsync(1);
         cluster.Topology = cluster.Topology with { ClusterId = "c" };
         cluster.Host.WriteWal(cluster.Topology, new WalMetadata(MemberId: 7, ClusterId: 0xC));
-        cluster.Host.Write(HostDatabase.PathOf(cluster.Topology), $$"""{"id":{{listedId}},"peerURLs":["https://{{address}}:2380"],"name":"infra0"}""");
+        cluster.Host.Write(
+            HostDatabase.PathOf(cluster.Topology), $$"""{"id":{{listedId}},"peerURLs":["https://{{address}}:2380"],"name":"infra0"}""");
 
         EtcdPlan? plan = await cluster.TryPlanAsync();
 
@@ -105,7 +109,11 @@ public sealed class InstallerTests
 
         EtcdOperation run = await InstallAsync(cluster, new FakeHealth());
 
-        string[] expected = ["before", "create-configs", "create-certificates", "configure-kubelet", "copy-files", "create-manifests", "update-members", "check-health", "after"];
+        string[] expected =
+        [
+            "before", "create-configs", "create-certificates", "configure-kubelet", "copy-files", "create-manifests",
+            "update-members", "check-health", "after",
+        ];
         Assert.Equal(expected, run.Phases.Select(phase => phase.Id));
         Assert.Equal(expected, WorkstationJournal.Read(cluster.StagingPath)[0].Steps.Select(step => step.Action.Split(':')[0]));
     }
@@ -115,7 +123,8 @@ public sealed class InstallerTests
     {
         await using TestCluster cluster = await CreateAsync(3);
 
-        EtcdOperation run = await InstallAsync(cluster, new FakeHealth(), token => Task.Run(() => cluster["infra2"].Install("mv", "case $* in *server.key*) exit 1 ;; esac; exec /usr/bin/mv \"$@\""), token));
+        EtcdOperation run = await InstallAsync(cluster, new FakeHealth(), token => Task.Run(
+            () => cluster["infra2"].Install("mv", "case $* in *server.key*) exit 1 ;; esac; exec /usr/bin/mv \"$@\""), token));
 
         Assert.Equal((EtcdRunOutcome.Failed, EtcdPhaseOutcome.NotStarted), (run.Outcome, run.Phases[^1].Outcome));
         Assert.True(File.Exists(cluster["infra1"][MemberSteps.ManifestPath]));

@@ -67,7 +67,9 @@ public sealed class MemberFilesTests
             Assert.DoesNotContain("PRIVATE KEY", answer, StringComparison.Ordinal);
         }
 
-        Assert.All(host.Traffic.Skip(copied), t => Assert.All(secrets, s => Assert.DoesNotContain(s, Encoding.ASCII.GetString(t.Input), StringComparison.Ordinal)));
+        Assert.All(
+            host.Traffic.Skip(copied),
+            t => Assert.All(secrets, s => Assert.DoesNotContain(s, Encoding.ASCII.GetString(t.Input), StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -124,7 +126,8 @@ public sealed class MemberFilesTests
         await CopyAsync(host);
         host.Write(Pki + "etcd/peer.crt", Make.Leaf(Make.Ca(), Make.Profile("etcd/peer")).Pem);
         host.Write(Pki + "etcd/server.crt", Make.Leaf(Ca, Make.Profile("etcd/server", Cluster.Members[1])).Pem);
-        host.Write(Pki + "apiserver-etcd-client.crt", Make.Leaf(Ca, Make.Profile("apiserver-etcd-client"), validity: TimeSpan.FromHours(1)).Pem);
+        host.Write(
+            Pki + "apiserver-etcd-client.crt", Make.Leaf(Ca, Make.Profile("apiserver-etcd-client"), validity: TimeSpan.FromHours(1)).Pem);
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, now: Make.Now.AddDays(1));
 
@@ -196,7 +199,8 @@ public sealed class MemberFilesTests
         EtcdFileCheck[] rows = [.. (await CheckAsync(host, Expected() with { IncludesCaKey = false })).Where(r => !r.Passed)];
 
         Assert.All(rows, r => Assert.False(r.IsExpected));
-        Assert.Equal([Pki + "etcd/ca.key", Pki + "etcd/server.crt.bak", Path.Combine(host.HomeOfUser, "pki/etcd/ca.key")], rows.Select(r => r.Path));
+        Assert.Equal(
+            [Pki + "etcd/ca.key", Pki + "etcd/server.crt.bak", Path.Combine(host.HomeOfUser, "pki/etcd/ca.key")], rows.Select(r => r.Path));
         Wording.Approve(rows.Select(r => Assert.Single(r.Findings)));
     }
 
@@ -210,7 +214,8 @@ public sealed class MemberFilesTests
 
         EtcdFileCheck[] rows = [.. (await CheckAsync(host)).Where(r => !r.Passed)];
 
-        Assert.Equal(["a\uFFFD[2Jb?found|/c", "root"], rows.Select(r => Path.GetRelativePath(Path.Combine(host.HomeOfUser, "pki"), r.Path)));
+        Assert.Equal(
+            ["a\uFFFD[2Jb?found|/c", "root"], rows.Select(r => Path.GetRelativePath(Path.Combine(host.HomeOfUser, "pki"), r.Path)));
     }
 
     [Fact]
@@ -314,15 +319,23 @@ public sealed class MemberFilesTests
         Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(Encoding.ASCII.GetBytes(Ca.Pem))).ToLowerInvariant(),
         Staged.Where(f => StagedFile.IsKeyPath(f.RelativePath)).ToDictionary(
             f => f.RelativePath,
-            f => new StagedKey(Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(f.Content.Span)).ToLowerInvariant(), CertificateKey.FromPem(f.Content.Span))));
+            f => new StagedKey(
+                Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(f.Content.Span)).ToLowerInvariant(),
+                CertificateKey.FromPem(f.Content.Span))));
 
     private static Task<EtcdMemberFiles> CopyAsync(TestHost host, bool replaceCa = false) => MemberFilesCopier.CopyAsync(
-        host.Session, TestHost.FirstMember(Cluster), MemberSteps.MemberFiles(Cluster, Cluster.Members[0], PlannedFile.Of(Staged), Config, new(default)), replaceCa, new StepTools(OperationLog.Silent),
+        host.Session,
+        TestHost.FirstMember(Cluster),
+        MemberSteps.MemberFiles(Cluster, Cluster.Members[0], PlannedFile.Of(Staged), Config, new(default)),
+        replaceCa,
+        new StepTools(OperationLog.Silent),
         TestContext.Current.CancellationToken);
 
-    private static async Task<IReadOnlyList<EtcdFileCheck>> CheckAsync(TestHost host, ExpectedFiles? expected = null, DateTimeOffset? now = null)
+    private static async Task<IReadOnlyList<EtcdFileCheck>> CheckAsync(
+        TestHost host, ExpectedFiles? expected = null, DateTimeOffset? now = null)
     {
-        HostQuery<IReadOnlyList<CheckedFile>> query = MemberFilesChecker.Query(TestHost.FirstMember(Cluster), expected ?? Expected(), now ?? Make.Now);
+        HostQuery<IReadOnlyList<CheckedFile>> query =
+            MemberFilesChecker.Query(TestHost.FirstMember(Cluster), expected ?? Expected(), now ?? Make.Now);
         return [.. (await host.Session.QueryAsync(query, TestContext.Current.CancellationToken)).Select(f => f.Row)];
     }
 }

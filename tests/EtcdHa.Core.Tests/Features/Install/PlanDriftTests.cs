@@ -23,7 +23,11 @@ public sealed class PlanDriftTests
             {
                 Number = 1, Component = EtcdComponent.StaticPod, Member = Member, HostName = "ubuntu@10.0.0.6", Action = "Place file",
                 Target = MemberSteps.ManifestPath, Change = EtcdChange.Updated, Reason = "content differs",
-                Before = new() { Sha256 = "aa" }, After = new() { Sha256 = "bb" }, Diff = "-a\n+b\n", RestartsEtcd = true, QuorumEffect = Restart,
+                Before = new() { Sha256 = "aa" },
+                After = new() { Sha256 = "bb" },
+                Diff = "-a\n+b\n",
+                RestartsEtcd = true,
+                QuorumEffect = Restart,
             },
         ],
     };
@@ -55,11 +59,25 @@ public sealed class PlanDriftTests
     {
         string shown = PlanText.Of(Now with
         {
-            Topology = Now.Topology with { ImageRepository = "evil.example", DataDirectory = "/data", ExtraArgs = [new("quota-backend-bytes=1")], Members = [new("infra0", "10.0.0.6") { ExtraArgs = [new("log-level=debug")] }], Kubelet = new() { ContainerRuntimeEndpoint = "unix:///evil.sock" } },
+            Topology = Now.Topology with
+            {
+                ImageRepository = "evil.example",
+                DataDirectory = "/data",
+                ExtraArgs = [new("quota-backend-bytes=1")],
+                Members = [new("infra0", "10.0.0.6") { ExtraArgs = [new("log-level=debug")] }],
+                Kubelet = new() { ContainerRuntimeEndpoint = "unix:///evil.sock" },
+            },
         });
 
         Assert.All(
-            ["image: evil.example/etcd:", "data: /data\n", "staging folder: /staging\n", "argument: quota-backend-bytes=1\n", "argument of infra0: log-level=debug\n", "Endpoint: unix:///evil.sock\n"],
+            [
+                "image: evil.example/etcd:",
+                "data: /data\n",
+                "staging folder: /staging\n",
+                "argument: quota-backend-bytes=1\n",
+                "argument of infra0: log-level=debug\n",
+                "Endpoint: unix:///evil.sock\n",
+            ],
             text => Assert.Contains(text, shown, StringComparison.Ordinal));
     }
 

@@ -131,13 +131,18 @@ public sealed class StaticPodInstallerTests
         Assert.Equal((EtcdChange.Created, EtcdChange.Unchanged), (first.Status, second.Status));
         Assert.Equal("configuration\n", host.Read(MemberSteps.ManifestPath));
         Assert.Equal("kubeadm v1.36.3 init phase etcd local", first.Steps[^1].Reason);
-        Assert.Equal(Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(Encoding.UTF8.GetBytes("configuration\n"))).ToLowerInvariant(), first.Steps[^1].Sha256);
+        Assert.Equal(
+            Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(Encoding.UTF8.GetBytes("configuration\n"))).ToLowerInvariant(),
+            first.Steps[^1].Sha256);
     }
 
     [Theory]
     [InlineData(null, true, "KubeadmNotFound")]
     [InlineData("exit 0", false, "KubeadmConfigMissing")]
-    [InlineData("[ $1 = version ] && { echo v1.28.1; exit; }; echo W: old >&2; echo 'no kind \"ClusterConfiguration\" is registered' >&2; exit 3", true, "KubeadmFailed")]
+    [InlineData(
+        "[ $1 = version ] && { echo v1.28.1; exit; }; echo W: old >&2; echo 'no kind \"ClusterConfiguration\" is registered' >&2; exit 3",
+        true,
+        "KubeadmFailed")]
     public async Task A_kubeadm_failure_is_reported_with_its_last_output_lines(string? kubeadm, bool hasConfig, string errorId)
     {
         await using TestHost host = await TestHost.CreateAsync();
@@ -152,14 +157,17 @@ public sealed class StaticPodInstallerTests
             host.Write("~/kubeadmcfg.yaml", "configuration\n");
         }
 
-        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, generator: EtcdManifestGenerator.Kubeadm));
+        EtcdHostException error =
+            await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, generator: EtcdManifestGenerator.Kubeadm));
 
         Assert.Equal(errorId, error.ErrorId);
         Wording.Approve(error.Message);
     }
 
-    private Task<EtcdStaticPod> InstallAsync(TestHost host, ExpectedFiles? expected = null, EtcdManifestGenerator generator = EtcdManifestGenerator.Native)
+    private Task<EtcdStaticPod> InstallAsync(
+        TestHost host, ExpectedFiles? expected = null, EtcdManifestGenerator generator = EtcdManifestGenerator.Native)
         => StaticPodInstaller.InstallAsync(
-            host.Session, TestHost.FirstMember(Samples.Guide()), expected, generator, new StepTools(new OperationLog(_ => { }, _warnings.Add)),
+            host.Session, TestHost.FirstMember(Samples.Guide()), expected, generator,
+            new StepTools(new OperationLog(_ => { }, _warnings.Add)),
             TestContext.Current.CancellationToken);
 }

@@ -108,7 +108,8 @@ public sealed class EtcdMaintenanceTests
         await cluster.RunMaintenanceAsync(async (hosts, health, quorumGuard, events) =>
         {
             await health.CallAsync(topology, topology.Members[0], Put("a", 100), Token);
-            Assert.Equal([EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Consistent], await CompareAsync(health, quorumGuard));
+            Assert.Equal(
+                [EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Consistent], await CompareAsync(health, quorumGuard));
 
             await cluster.CorruptAsync(1, new string('a', 100), new string('b', 100));
             IReadOnlyList<RaisedAlarm> raised;
@@ -120,7 +121,8 @@ public sealed class EtcdMaintenanceTests
             while (raised.Count == 0);
             Assert.All(raised, alarm => Assert.Equal(EtcdAlarmKind.Corrupt, alarm.Alarm));
             await cluster.WaitAsync(rows => rows.All(r => r.HasQuorum == true));
-            Assert.Equal([EtcdDataState.Consistent, EtcdDataState.Inconsistent, EtcdDataState.Consistent], await CompareAsync(health, quorumGuard));
+            Assert.Equal(
+                [EtcdDataState.Consistent, EtcdDataState.Inconsistent, EtcdDataState.Consistent], await CompareAsync(health, quorumGuard));
 
             var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
             EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, Token));
@@ -135,7 +137,8 @@ public sealed class EtcdMaintenanceTests
             Assert.Equal(2, (await RemoveAsync(topology.Members[1])).Quorum.Voters);
 
             Task<ClusterView> RemoveAsync(EtcdMember member)
-                => quorumGuard.ChangeMembersAsync(new MemberRemoved(view.Find(member)!.Id!), new Disruption(EtcdQuorumAction.Remove, member), Token);
+                => quorumGuard.ChangeMembersAsync(
+                    new MemberRemoved(view.Find(member)!.Id!), new Disruption(EtcdQuorumAction.Remove, member), Token);
         });
     }
 
@@ -145,10 +148,12 @@ public sealed class EtcdMaintenanceTests
     private static async Task<IReadOnlyList<RaisedAlarm>> ListAsync(EtcdClusterClient health, QuorumGuard quorumGuard)
         => await ClusterAlarms.ListAsync(health, await quorumGuard.ObserveAsync([], Token), Token);
 
-    internal static EtcdCall<bool> Put(string key, int size) => new(EtcdError.ClusterNotWritable, "put", HangGuard.Limit, async (connection, limit) =>
-    {
-        await connection.Kv.PutAsync(
-            new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(new string('a', size)) }, cancellationToken: limit);
-        return true;
-    });
+    internal static EtcdCall<bool> Put(string key, int size)
+        => new(EtcdError.ClusterNotWritable, "put", HangGuard.Limit, async (connection, limit) =>
+        {
+            await connection.Kv.PutAsync(
+                new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(new string('a', size)) },
+                cancellationToken: limit);
+            return true;
+        });
 }

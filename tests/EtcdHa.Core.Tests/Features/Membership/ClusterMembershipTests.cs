@@ -25,7 +25,8 @@ public sealed class ClusterMembershipTests
         string wal = await GiveDataAsync(cluster);
         string[] ids = [EtcdIds.Hex(WalBytes.Ids.MemberId), "1", "2"];
         EtcdClusterMember[] members =
-            [.. topology.Members.Select((m, i) => new EtcdClusterMember(ids[i], m.Name, [m.PeerUrl(topology)], [m.ClientUrl(topology)], IsLearner: false))];
+            [.. topology.Members.Select(
+                (m, i) => new EtcdClusterMember(ids[i], m.Name, [m.PeerUrl(topology)], [m.ClientUrl(topology)], IsLearner: false))];
         var health = new FakeHealth { Leader = "infra1", Members = members };
         ClusterMembership membership = OfFirst(cluster, hosts, health);
 
@@ -50,7 +51,8 @@ public sealed class ClusterMembershipTests
         others.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
         await ClusterLock.AcquireAsync(others, cluster.Topology.Members, token);
 
-        EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => OfFirst(cluster, hosts, new FakeHealth()).LockAsync(token));
+        EtcdLockException error =
+            await Assert.ThrowsAsync<EtcdLockException>(() => OfFirst(cluster, hosts, new FakeHealth()).LockAsync(token));
 
         Assert.Equal("HostLocked", error.ErrorId);
     }

@@ -20,14 +20,17 @@ public sealed class MigrationTopologiesTests
     [Fact]
     public void New_members_inherit_shared_flags_but_not_the_listeners_of_an_old_host()
     {
-        EtcdNameValue[] listeners = [new("listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379"), new("listen-metrics-urls=http://10.0.0.1:2381")];
+        EtcdNameValue[] listeners =
+            [new("listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379"), new("listen-metrics-urls=http://10.0.0.1:2381")];
         EtcdTopology source = Stacked with { Members = [Stacked.Members[0]], ExtraArgs = [new("max-wals=7"), .. listeners] };
 
         var topologies = MigrationTopologies.Of(source, Added);
 
         Assert.Equal(listeners, topologies.Old[0].ExtraArgs);
         Assert.Equal([new("max-wals=7")], topologies.Destination.ExtraArgs);
-        Assert.Equal((EtcdManager.EtcdHa, "none", "c1"), (topologies.Destination.ManagedBy, topologies.Destination.CaKeyHost, topologies.Destination.ClusterId));
+        Assert.Equal(
+            (EtcdManager.EtcdHa, "none", "c1"),
+            (topologies.Destination.ManagedBy, topologies.Destination.CaKeyHost, topologies.Destination.ClusterId));
         Assert.Equal(EtcdManager.Kubeadm, topologies.Combined.ManagedBy);
     }
 
@@ -56,18 +59,22 @@ public sealed class MigrationTopologiesTests
     public void The_new_members_must_be_those_of_the_recorded_migration(string names, bool mayResume, bool mayUndo)
     {
         EtcdMember[] all = [.. Stacked.Members, .. Added, new("new2=10.0.1.3"), new("new3=10.0.1.4")];
-        var topologies = MigrationTopologies.Of(Stacked with { Members = all[..4] }, names.Split(' ').Select(name => all.Single(m => m.Name == name)));
+        var topologies = MigrationTopologies.Of(
+            Stacked with { Members = all[..4] }, names.Split(' ').Select(name => all.Single(m => m.Name == name)));
         var cluster = new EtcdQuorum
         {
             Topology = topologies.Combined,
             IsMemberListKnown = true,
-            Members = [.. all[..4].Select(m => new EtcdQuorumMember { Name = m.Name, ServingState = EtcdServingState.Serving, PeerUrls = [m.PeerUrl(Stacked)] })],
+            Members = [.. all[..4].Select(
+                m => new EtcdQuorumMember { Name = m.Name, ServingState = EtcdServingState.Serving, PeerUrls = [m.PeerUrl(Stacked)] })],
         };
         OperationRecord record = new MigrationRecord(["new0=10.0.1.1", "new1=10.0.1.2", "new2=10.0.1.3"], KeepsOldMembers: true);
         MigrationState state = new(topologies, cluster, [], [], topologies.Combined.Members.ToDictionary(m => m, _ => record));
 
         Assert.Equal((mayResume, mayUndo), (state.Conflict(isUndo: false) is null, state.Conflict(isUndo: true) is null));
-        Assert.Equal(EtcdError.MigrationRefused, (state with { Records = new Dictionary<EtcdMember, OperationRecord>() }).Conflict(isUndo: false)?.Id);
+        Assert.Equal(
+            EtcdError.MigrationRefused,
+            (state with { Records = new Dictionary<EtcdMember, OperationRecord>() }).Conflict(isUndo: false)?.Id);
     }
 
     [Theory]
@@ -105,7 +112,8 @@ public sealed class MigrationTopologiesTests
             Name = name,
             IsLearner = name.EndsWith('*'),
             ServingState = EtcdServingState.Serving,
-            PeerUrls = [topologies.Combined.Members.FirstOrDefault(m => m.Name == name.TrimEnd('*'))?.PeerUrl(Stacked) ?? "https://10.9.9.9:2380"],
+            PeerUrls =
+                [topologies.Combined.Members.FirstOrDefault(m => m.Name == name.TrimEnd('*'))?.PeerUrl(Stacked) ?? "https://10.9.9.9:2380"],
         };
     }
 }

@@ -16,7 +16,9 @@ public sealed class DiskCheckTests
     [InlineData("10000000|4096|999|600000", EtcdCheckSeverity.Warning)]
     [InlineData("10000000|4096|0|0", EtcdCheckSeverity.Passed)] // btrfs reports no inode counts.
     [InlineData("?|?|?|?", EtcdCheckSeverity.Warning)]
-    public void Fault04_Too_few_free_bytes_or_inodes_in_the_data_directory_are_a_warning_or_an_error(string stat, EtcdCheckSeverity severity) => ApproveFinding(severity, Line(Space($"space|{stat}|/var/lib/etcd")));
+    public void Fault04_Too_few_free_bytes_or_inodes_in_the_data_directory_are_a_warning_or_an_error(
+        string stat, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Line(Space($"space|{stat}|/var/lib/etcd")));
 
     [Fact]
     public void Fault04_The_required_space_depends_on_the_quota_and_existing_member_data_counts_toward_it()
@@ -25,15 +27,20 @@ public sealed class DiskCheckTests
         Assert.StartsWith("Passed", Line(Space(reported)), StringComparison.Ordinal);
         EtcdNameValue[] quota = [new("quota-backend-bytes", "8589934592")];
         Wording.Approve(Line(Space(reported, t => t with { ExtraArgs = quota })));
-        Assert.StartsWith("Passed", Line(Space($"{reported}\nmember-kib|{20L * 1024 * 1024}", t => t with { ExtraArgs = quota })), StringComparison.Ordinal);
-        Assert.StartsWith("Passed", Line(Space(reported, t => t with { ExtraArgs = [new("quota-backend-bytes", "0")] })), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Passed",
+            Line(Space($"{reported}\nmember-kib|{20L * 1024 * 1024}", t => t with { ExtraArgs = quota })),
+            StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Passed", Line(Space(reported, t => t with { ExtraArgs = [new("quota-backend-bytes", "0")] })), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Every_path_has_its_own_row_with_the_free_bytes()
     {
         CheckResult[] results = [.. new DiskSpaceCheck().Evaluate(Subject(), Facts(
-            $"space|256|4096|500000|600000|/etc/kubernetes\nspace|{Plenty}|/var/lib/etcd\nspace|100000|4096|500000|600000|/var/lib/kubelet"))];
+            $"space|256|4096|500000|600000|/etc/kubernetes\nspace|{Plenty}|/var/lib/etcd\n"
+            + $"space|100000|4096|500000|600000|/var/lib/kubelet"))];
         Assert.Equal(["/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubelet"], results.Select(r => r.Target));
         Assert.Equal([EtcdCheckSeverity.Error, EtcdCheckSeverity.Passed, EtcdCheckSeverity.Warning], results.Select(r => r.Severity));
         Assert.Equal([1048576L, 40960000000L, 409600000L], results.Select(r => r.Value));
@@ -48,7 +55,9 @@ public sealed class DiskCheckTests
     [InlineData("failed", EtcdCheckSeverity.Error)]
     public void Fault05_A_path_that_is_not_writable_is_an_error_with_a_remedy(string reported, EtcdCheckSeverity severity)
     {
-        CheckResult result = new WritablePathCheck().Evaluate(Subject(), Facts($"writable|{reported}|/etc/kubernetes")).Single(r => r.Target == "/etc/kubernetes");
+        CheckResult result = new WritablePathCheck()
+            .Evaluate(Subject(), Facts($"writable|{reported}|/etc/kubernetes"))
+            .Single(r => r.Target == "/etc/kubernetes");
         ApproveFinding(severity, Line(result));
         Wording.Approve(result.Remedy);
     }
@@ -56,7 +65,10 @@ public sealed class DiskCheckTests
     [Fact]
     public void Unreported_paths_are_named_and_the_home_directory_is_resolved()
     {
-        CheckResult[] results = [.. new WritablePathCheck().Evaluate(Subject(), Facts("writable||~\nwritable|Read-only file system|/etc/kubernetes/manifests"))];
+        CheckResult[] results =
+        [
+            .. new WritablePathCheck().Evaluate(Subject(), Facts("writable||~\nwritable|Read-only file system|/etc/kubernetes/manifests")),
+        ];
         ApproveFinding(EtcdCheckSeverity.Passed, Line(results[0]));
         ApproveFinding(EtcdCheckSeverity.Warning, Line(results[1]));
         ApproveFinding(EtcdCheckSeverity.Error, Line(results[^1]));

@@ -11,7 +11,8 @@ public sealed class DiskLatencyShortcutTests : PreflightTest
     [InlineData("0.02", "0.002", EtcdCheckSeverity.Passed)]
     [InlineData("0.011", "0.011", EtcdCheckSeverity.Warning)]
     [InlineData("10.001", "1.0", EtcdCheckSeverity.Error)]
-    public async Task The_latency_measurement_is_skipped_only_if_ten_writes_together_take_less_than_the_limit_for_one(string ten, string one, EtcdCheckSeverity expected)
+    public async Task The_latency_measurement_is_skipped_only_if_ten_writes_together_take_less_than_the_limit_for_one(
+        string ten, string one, EtcdCheckSeverity expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Install("dd", $"""

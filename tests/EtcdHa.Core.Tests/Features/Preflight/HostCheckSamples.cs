@@ -20,7 +20,8 @@ internal static class HostCheckSamples
     private static readonly ExpectedFiles NoStaging = new(null, true, null, null, new Dictionary<string, StagedKey>());
 
     /// <summary>infra0 of the kubeadm guide's cluster, with Kubernetes 1.33 and a token.</summary>
-    public static PreflightSubject Subject(PreflightOptions? options = null, Func<EtcdTopology, EtcdTopology>? change = null, ExpectedFiles? expected = null)
+    public static PreflightSubject Subject(
+        PreflightOptions? options = null, Func<EtcdTopology, EtcdTopology>? change = null, ExpectedFiles? expected = null)
     {
         EtcdTopology topology = Samples.Guide("v1.33.13") with { InitialClusterToken = "this-build" };
         topology = change?.Invoke(topology) ?? topology;
@@ -39,7 +40,11 @@ internal static class HostCheckSamples
             known[path] = state;
         }
 
-        return new(new(Host, "ubuntu", "ubuntu", "/home/ubuntu", known, new Dictionary<string, UnitState> { [MemberSteps.KubeletUnit] = kubelet ?? Running }), lines.ReplaceLineEndings("\n"))
+        return new(
+            new(
+                Host, "ubuntu", "ubuntu", "/home/ubuntu", known,
+                new Dictionary<string, UnitState> { [MemberSteps.KubeletUnit] = kubelet ?? Running }),
+            lines.ReplaceLineEndings("\n"))
         {
             Files = HostEtcd.ManifestQuery.Files.ToDictionary(file => file, _ => (string?)null),
         };

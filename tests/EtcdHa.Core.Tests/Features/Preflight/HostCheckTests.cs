@@ -16,31 +16,41 @@ public sealed class HostCheckTests
     [InlineData("tools|", EtcdCheckSeverity.Passed)]
     [InlineData("tool-missing|stat\ntool-missing|dd\ntools|", EtcdCheckSeverity.Error)]
     [InlineData("", EtcdCheckSeverity.Warning)]
-    public void Missing_shell_tools_are_an_error(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Only(new ShellCheck(), lines));
+    public void Missing_shell_tools_are_an_error(string lines, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Only(new ShellCheck(), lines));
 
     [Theory]
     [InlineData("init|systemd\nsystemd|systemd 257 (257.13-1)", EtcdCheckSeverity.Passed)]
     [InlineData("init|systemd\nsystemd|", EtcdCheckSeverity.Passed)]
     [InlineData("init|runit\nsystemd|", EtcdCheckSeverity.Error)]
     [InlineData("", EtcdCheckSeverity.Warning)]
-    public void An_init_system_other_than_systemd_is_an_error(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Only(new SystemdCheck(), lines));
+    public void An_init_system_other_than_systemd_is_an_error(string lines, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Only(new SystemdCheck(), lines));
 
     [Theory]
     [InlineData("address|127.0.0.1\naddress|10.0.0.6\naddress|fe80::1", EtcdCheckSeverity.Passed)]
     [InlineData("address|127.0.0.1\naddress|192.168.1.6\naddress|fd00::6\naddress|fe80::1", EtcdCheckSeverity.Error)]
     [InlineData("address|\n", EtcdCheckSeverity.Warning)]
-    public void A_member_address_that_the_host_does_not_have_is_an_error(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Only(new AddressCheck(), lines));
+    public void A_member_address_that_the_host_does_not_have_is_an_error(string lines, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Only(new AddressCheck(), lines));
 
     [Fact]
     public void An_IPv6_address_matches_in_any_notation()
-        => Assert.StartsWith("Passed", Only(new AddressCheck(), "address|fd00:0010::0006", subject: Subject(change: t => t with { Members = [new("infra0", "fd00:10::6")] })), StringComparison.Ordinal);
+        => Assert.StartsWith(
+            "Passed",
+            Only(
+                new AddressCheck(),
+                "address|fd00:0010::0006",
+                subject: Subject(change: t => t with { Members = [new("infra0", "fd00:10::6")] })),
+            StringComparison.Ordinal);
 
     [Theory]
     [InlineData("swap|Filename", false, EtcdCheckSeverity.Passed)]
     [InlineData("swap|Filename\nswap|/dev/sda2\nswap|/swap.img", false, EtcdCheckSeverity.Error)]
     [InlineData("swap|Filename\nswap|/dev/zram0", true, EtcdCheckSeverity.Warning)]
     [InlineData("", true, EtcdCheckSeverity.Warning)]
-    public void Active_swap_is_an_error_unless_the_kubelet_already_runs(string lines, bool runs, EtcdCheckSeverity severity) => ApproveFinding(severity, Only(new SwapCheck(), lines, runs ? Running : Looping));
+    public void Active_swap_is_an_error_unless_the_kubelet_already_runs(string lines, bool runs, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Only(new SwapCheck(), lines, runs ? Running : Looping));
 
     [Theory]
     [InlineData("selinux|1", EtcdCheckSeverity.Information)]
@@ -48,7 +58,8 @@ public sealed class HostCheckTests
     [InlineData("apparmor|Y", EtcdCheckSeverity.Passed)]
     [InlineData("apparmor|N", EtcdCheckSeverity.Passed)]
     [InlineData("", EtcdCheckSeverity.Passed)]
-    public void Enforcing_SELinux_is_informational_and_other_security_module_states_pass(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Only(new SecurityModuleCheck(), lines));
+    public void Enforcing_SELinux_is_informational_and_other_security_module_states_pass(string lines, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Only(new SecurityModuleCheck(), lines));
 
     [Theory]
     [InlineData("", EtcdManifestGenerator.Native, EtcdCheckSeverity.Information)]
@@ -57,7 +68,8 @@ public sealed class HostCheckTests
     [InlineData("kubeadm|v1.31.4", EtcdManifestGenerator.Kubeadm, EtcdCheckSeverity.Warning)]
     [InlineData("kubeadm|v1.31.4", EtcdManifestGenerator.Native, EtcdCheckSeverity.Information)]
     [InlineData("kubeadm|", EtcdManifestGenerator.Kubeadm, EtcdCheckSeverity.Warning)]
-    public void Fault27_A_missing_or_mismatched_kubeadm_is_a_problem_only_if_it_generates_the_manifest(string lines, EtcdManifestGenerator generator, EtcdCheckSeverity severity)
+    public void Fault27_A_missing_or_mismatched_kubeadm_is_a_problem_only_if_it_generates_the_manifest(
+        string lines, EtcdManifestGenerator generator, EtcdCheckSeverity severity)
         => ApproveFinding(severity, Only(new KubeadmCheck(), lines, subject: Subject(new(generator))));
 
     [Theory]
@@ -66,7 +78,8 @@ public sealed class HostCheckTests
     [InlineData("etcd_1", EtcdCheckSeverity.Error)]
     [InlineData("etcd-1.", EtcdCheckSeverity.Error)]
     [InlineData("(none)", EtcdCheckSeverity.Error)]
-    public void A_host_name_that_is_not_a_valid_node_name_is_an_error(string name, EtcdCheckSeverity severity) => ApproveFinding(severity, Node($"host-name|{name}", EtcdHostCheckKind.NodeName));
+    public void A_host_name_that_is_not_a_valid_node_name_is_an_error(string name, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Node($"host-name|{name}", EtcdHostCheckKind.NodeName));
 
     [Fact]
     public void A_host_name_longer_than_248_characters_is_an_error()
@@ -84,17 +97,24 @@ public sealed class HostCheckTests
     [InlineData("cgroup|v1\nkubelet|v1.35.0", """{"failCgroupV1":false}""", EtcdCheckSeverity.Passed)]
     [InlineData("cgroup|v1", null, EtcdCheckSeverity.Passed)]
     [InlineData("", null, EtcdCheckSeverity.Warning)]
-    public void Cgroup_v1_is_an_error_from_kubelet_1_35_unless_failCgroupV1_is_false(string lines, string? setting, EtcdCheckSeverity severity)
+    public void Cgroup_v1_is_an_error_from_kubelet_1_35_unless_failCgroupV1_is_false(
+        string lines, string? setting, EtcdCheckSeverity severity)
         => ApproveFinding(severity, Node(lines, EtcdHostCheckKind.CgroupVersion, setting));
 
     private static string Node(string lines, EtcdHostCheckKind kind, string? setting = null)
-        => Line(new NodeCheck().Evaluate(Subject(change: t => t with { Kubelet = new() { Settings = setting } }), Facts(lines)).Single(r => r.Check == kind));
+        => Line(new NodeCheck()
+            .Evaluate(Subject(change: t => t with { Kubelet = new() { Settings = setting } }), Facts(lines))
+            .Single(r => r.Check == kind));
 
     [Fact]
     public void Swap_is_a_warning_when_the_kubelet_allows_it()
         => ApproveFinding(
             EtcdCheckSeverity.Warning,
-            Only(new SwapCheck(), "swap|Filename\nswap|/dev/sda2", Looping, Subject(change: t => t with { Kubelet = new() { Settings = """{"failSwapOn":false}""" } })));
+            Only(
+                new SwapCheck(),
+                "swap|Filename\nswap|/dev/sda2",
+                Looping,
+                Subject(change: t => t with { Kubelet = new() { Settings = """{"failSwapOn":false}""" } })));
 
     [Theory]
     [InlineData("inotify|128|20|8192|90", false, EtcdCheckSeverity.Passed)]
@@ -103,7 +123,9 @@ public sealed class HostCheckTests
     [InlineData("inotify|128|20|100|90", false, EtcdCheckSeverity.Warning)]
     [InlineData("", false, EtcdCheckSeverity.Warning)]
     [InlineData("inotify||20||", false, EtcdCheckSeverity.Warning)]
-    public void Nearly_exhausted_inotify_limits_are_a_warning_unless_the_kubelet_already_runs(string lines, bool runs, EtcdCheckSeverity severity) => ApproveFinding(severity, Only(new InotifyCheck(), lines, runs ? Running : Looping));
+    public void Nearly_exhausted_inotify_limits_are_a_warning_unless_the_kubelet_already_runs(
+        string lines, bool runs, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Only(new InotifyCheck(), lines, runs ? Running : Looping));
 
     public static TheoryData<string, bool, string, bool, EtcdCheckSeverity[]> Kubelets => new()
     {
@@ -119,7 +141,8 @@ public sealed class HostCheckTests
 
     [Theory]
     [MemberData(nameof(Kubelets))]
-    public void Fault26_A_missing_or_masked_or_crashing_kubelet_is_an_error_and_a_version_skew_is_a_warning(string lines, bool isRunning, string loadState, bool isConfigured, EtcdCheckSeverity[] severities)
+    public void Fault26_A_missing_or_masked_or_crashing_kubelet_is_an_error_and_a_version_skew_is_a_warning(
+        string lines, bool isRunning, string loadState, bool isConfigured, EtcdCheckSeverity[] severities)
     {
         UnitState unit = (isRunning ? Running : Looping) with { LoadState = loadState };
         HostAnswer facts = Facts(lines, unit, isConfigured ? [(KubeletOptions.DefaultDropInPath, File())] : []);
@@ -136,11 +159,17 @@ public sealed class HostCheckTests
 
     [Theory]
     [InlineData("", EtcdCheckSeverity.Error)]
-    [InlineData("socket|containerd|/run/containerd/containerd.sock\ncontainerd-version|containerd 1.7.24\ncontainerd-config|disabled_plugins = [\"cri\"]", EtcdCheckSeverity.Error)]
+    [InlineData(
+        "socket|containerd|/run/containerd/containerd.sock\ncontainerd-version|containerd 1.7.24\n"
+            + "containerd-config|disabled_plugins = [\"cri\"]",
+        EtcdCheckSeverity.Error)]
     [InlineData("kubelet|v1.33.13\nsocket|docker|/run/docker.sock", EtcdCheckSeverity.Error)]
-    public void Fault26_A_container_runtime_that_the_kubelet_cannot_use_is_an_error(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Only(new RuntimeCheck(), lines));
+    public void Fault26_A_container_runtime_that_the_kubelet_cannot_use_is_an_error(string lines, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Only(new RuntimeCheck(), lines));
 
-    private const string Containerd = "kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock\ncontainerd-version|containerd 1.7.24\ncontainerd-config|version = 2\ncontainerd-config|[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.runc.options]\n";
+    private const string Containerd =
+        "kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock\ncontainerd-version|containerd 1.7.24\n"
+        + "containerd-config|version = 2\ncontainerd-config|[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.runc.options]\n";
 
     [Theory]
     [InlineData("containerd-config|SystemdCgroup = true", null, EtcdCheckSeverity.Passed)]
@@ -148,19 +177,24 @@ public sealed class HostCheckTests
     [InlineData("containerd-config|SystemdCgroup = false\nkubelet-driver|systemd", null, EtcdCheckSeverity.Error)]
     [InlineData("kubelet-driver|cgroupfs\nkubelet-driver|systemd", null, EtcdCheckSeverity.Error)]
     [InlineData("containerd-config|SystemdCgroup = true", "cgroupfs", EtcdCheckSeverity.Error)]
-    public void Fault26_Different_cgroup_drivers_in_the_kubelet_and_the_runtime_are_an_error(string lines, string? requested, EtcdCheckSeverity severity)
+    public void Fault26_Different_cgroup_drivers_in_the_kubelet_and_the_runtime_are_an_error(
+        string lines, string? requested, EtcdCheckSeverity severity)
     {
-        CheckResult[] results = [.. new RuntimeCheck().Evaluate(Subject(change: t => t with { Kubelet = new() { CgroupDriver = requested } }), Facts(Containerd + lines))];
+        CheckResult[] results = [.. new RuntimeCheck()
+            .Evaluate(Subject(change: t => t with { Kubelet = new() { CgroupDriver = requested } }), Facts(Containerd + lines))];
         CheckResult driver = results.Single(r => r.Check == EtcdHostCheckKind.CgroupDriver);
         ApproveFinding(severity, Line(driver));
         Assert.Equal(driver.Severity == EtcdCheckSeverity.Error ? "CgroupDriverMismatch" : null, driver.ErrorId);
-        Assert.All(results.Where(r => r.Check == EtcdHostCheckKind.ContainerRuntime), r => ApproveFinding(EtcdCheckSeverity.Passed, Line(r)));
+        Assert.All(
+            results.Where(r => r.Check == EtcdHostCheckKind.ContainerRuntime), r => ApproveFinding(EtcdCheckSeverity.Passed, Line(r)));
     }
 
     [Fact]
     public void A_cgroup_driver_mismatch_passes_if_the_kubelet_gets_its_driver_from_the_runtime()
     {
-        string reported = Containerd.Replace("1.7.24", "2.1.3", StringComparison.Ordinal).Replace("v1.33.13", "v1.34.1", StringComparison.Ordinal) + "kubelet-driver|cgroupfs\ncontainerd-config|SystemdCgroup = true";
+        string reported = Containerd.Replace("1.7.24", "2.1.3", StringComparison.Ordinal)
+            .Replace("v1.33.13", "v1.34.1", StringComparison.Ordinal)
+            + "kubelet-driver|cgroupfs\ncontainerd-config|SystemdCgroup = true";
         Assert.All(new RuntimeCheck().Evaluate(Subject(), Facts(reported)), r => Assert.Equal(EtcdCheckSeverity.Passed, r.Severity));
     }
 
@@ -168,8 +202,11 @@ public sealed class HostCheckTests
     [InlineData("", EtcdCheckSeverity.Warning)]
     [InlineData("folder|", EtcdCheckSeverity.Passed)]
     [InlineData("folder|\nforeign|/etc/kubernetes/manifests/kube-apiserver.yaml", EtcdCheckSeverity.Warning)]
-    [InlineData("folder|\nforeign|/etc/kubernetes/manifests/etcd.yaml.bak\nforeign-etcd|/etc/kubernetes/manifests/etcd.yaml.bak", EtcdCheckSeverity.Error)]
-    public void Fault11_A_second_etcd_manifest_in_the_manifest_folder_is_an_error_and_other_files_are_a_warning(string lines, EtcdCheckSeverity severity)
+    [InlineData(
+        "folder|\nforeign|/etc/kubernetes/manifests/etcd.yaml.bak\nforeign-etcd|/etc/kubernetes/manifests/etcd.yaml.bak",
+        EtcdCheckSeverity.Error)]
+    public void Fault11_A_second_etcd_manifest_in_the_manifest_folder_is_an_error_and_other_files_are_a_warning(
+        string lines, EtcdCheckSeverity severity)
         => ApproveFindings(Lines(new ManifestCheck().Evaluate(Subject(), Facts(lines))), EtcdCheckSeverity.Passed, severity);
 
     [Fact]

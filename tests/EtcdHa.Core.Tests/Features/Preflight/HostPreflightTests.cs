@@ -29,12 +29,21 @@ public sealed class HostPreflightTests : PreflightTest
         Assert.DoesNotContain(rows, r => r.Remedy == CheckResult.Unknown(r.Check, "").Remedy);
         Assert.Equal(
             Enum.GetValues<EtcdHostCheckKind>().Except(
-                [EtcdHostCheckKind.Reachability, EtcdHostCheckKind.KubeletVersion, EtcdHostCheckKind.CgroupDriver, EtcdHostCheckKind.SandboxImage, EtcdHostCheckKind.Summary]),
+                [
+                    EtcdHostCheckKind.Reachability,
+                    EtcdHostCheckKind.KubeletVersion,
+                    EtcdHostCheckKind.CgroupDriver,
+                    EtcdHostCheckKind.SandboxImage,
+                    EtcdHostCheckKind.Summary,
+                ]),
             rows.Select(r => r.Check).Distinct().Order());
         Assert.All(rows, r => Assert.Equal((TestHost.HostName, "infra0"), (r.HostName, r.Member.Name)));
         Assert.Equal(rows.Select(r => r.Severity).OrderDescending(), rows.Select(r => r.Severity));
         Assert.InRange((TimeSpan)Of(rows, EtcdHostCheckKind.DiskLatency).Single().Value!, TimeSpan.FromTicks(1), TimeSpan.FromSeconds(20));
-        Assert.StartsWith(File.ReadAllText("/proc/sys/fs/inotify/max_user_instances").Trim() + " instances", Of(rows, EtcdHostCheckKind.Inotify).Single().Finding, StringComparison.Ordinal);
+        Assert.StartsWith(
+            File.ReadAllText("/proc/sys/fs/inotify/max_user_instances").Trim() + " instances",
+            Of(rows, EtcdHostCheckKind.Inotify).Single().Finding,
+            StringComparison.Ordinal);
         Assert.Equal("KubeletBinaryNotFound", Of(rows, EtcdHostCheckKind.Kubelet).Single().ErrorId);
     }
 
@@ -51,7 +60,8 @@ public sealed class HostPreflightTests : PreflightTest
 
         Wording.Approve(rows.Where(r => r.Severity == EtcdCheckSeverity.Error).Select(r => r.Finding));
         Assert.Equal(
-            [host.HomeOfUser, "/var/lib/etcd", "/var/lib/kubelet"], rows.Where(r => r.Severity == EtcdCheckSeverity.Passed).Select(r => r.Target));
+            [host.HomeOfUser, "/var/lib/etcd", "/var/lib/kubelet"],
+            rows.Where(r => r.Severity == EtcdCheckSeverity.Passed).Select(r => r.Target));
     }
 
     [Theory]
@@ -64,7 +74,8 @@ public sealed class HostPreflightTests : PreflightTest
         host.Around($"mount -t tmpfs -o {options} tmpfs /var/lib/etcd");
         EtcdTopology cluster = NewCluster();
 
-        EtcdHostCheck row = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.DiskSpace).Single(r => r.Severity == EtcdCheckSeverity.Error);
+        EtcdHostCheck row = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.DiskSpace)
+            .Single(r => r.Severity == EtcdCheckSeverity.Error);
 
         Wording.Mentions(row.Finding, ["/var/lib/etcd", "128 MiB", " 50 ", .. free.Split('|')]);
         Assert.Equal("/var/lib/etcd", row.Target);
@@ -79,8 +90,10 @@ public sealed class HostPreflightTests : PreflightTest
         EtcdTopology cluster = NewCluster();
 
         // The listener exits at the first connection.
-        using HostProcess listener = host.Start("env", "SYSTEMD_LOG_LEVEL=err", "systemd-socket-activate", "-l", $"0.0.0.0:{cluster.PeerPort}", "true");
-        await HangGuard.UntilAsync(() => File.ReadAllText("/proc/net/tcp").Contains($"00000000:{cluster.PeerPort:X4} 00000000:0000 0A", StringComparison.Ordinal));
+        using HostProcess listener =
+            host.Start("env", "SYSTEMD_LOG_LEVEL=err", "systemd-socket-activate", "-l", $"0.0.0.0:{cluster.PeerPort}", "true");
+        await HangGuard.UntilAsync(
+            () => File.ReadAllText("/proc/net/tcp").Contains($"00000000:{cluster.PeerPort:X4} 00000000:0000 0A", StringComparison.Ordinal));
 
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.Port);
 
@@ -127,10 +140,17 @@ public sealed class HostPreflightTests : PreflightTest
         EtcdTopology cluster = NewCluster();
 
         EtcdHostCheck[] rows = Of(
-            await RunAsync(cluster, null, null, Host(cluster, 0, host, NoStaging with { CaSha256 = "ab" })), EtcdHostCheckKind.Certificates);
+            await RunAsync(cluster, null, null, Host(cluster, 0, host, NoStaging with { CaSha256 = "ab" })),
+            EtcdHostCheckKind.Certificates);
 
-        Wording.Approve(rows.Where(r => r.Severity == EtcdCheckSeverity.Error && r.Finding.Contains("etcd/ca.crt", StringComparison.Ordinal)).Select(r => r.Finding));
-        Assert.Contains(rows, r => r.Severity == EtcdCheckSeverity.Warning && r.Finding.StartsWith("missing: ", StringComparison.Ordinal) && r.Finding.Contains("etcd/server.key", StringComparison.Ordinal));
+        Wording.Approve(
+            rows.Where(r => r.Severity == EtcdCheckSeverity.Error && r.Finding.Contains("etcd/ca.crt", StringComparison.Ordinal))
+                .Select(r => r.Finding));
+        Assert.Contains(
+            rows,
+            r => r.Severity == EtcdCheckSeverity.Warning
+                && r.Finding.StartsWith("missing: ", StringComparison.Ordinal)
+                && r.Finding.Contains("etcd/server.key", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -151,7 +171,10 @@ public sealed class HostPreflightTests : PreflightTest
         Assert.Equal(EtcdCheckSeverity.Warning, manifestRow.Severity);
         Wording.Approve(manifestRow.Finding);
         Assert.Equal(
-            [(EtcdCheckSeverity.Error, "/etc/kubernetes/manifests/etcd.yaml.bak"), (EtcdCheckSeverity.Warning, "/etc/kubernetes/manifests/other.yaml")],
+            [
+                (EtcdCheckSeverity.Error, "/etc/kubernetes/manifests/etcd.yaml.bak"),
+                (EtcdCheckSeverity.Warning, "/etc/kubernetes/manifests/other.yaml"),
+            ],
             Of(rows, EtcdHostCheckKind.ManifestFolder).Select(r => (r.Severity, r.Target)));
     }
 }

@@ -9,32 +9,45 @@ namespace EtcdHa.Core.Tests.Features.Preflight;
 /// <summary>The checks of ports and their processes, connections between hosts, and images.</summary>
 public sealed class NetworkCheckTests
 {
-    private const string Etcd = "sockets|\nss|LISTEN 0 4096 10.0.0.6:2379 0.0.0.0:* users:((\"etcd\",pid=101,fd=9))\nprocess|101|cri-containerd-ab.scope|etcd\netcd|101|name|infra0\netcd|101|data-dir|/var/lib/etcd";
+    private const string Etcd =
+        "sockets|\nss|LISTEN 0 4096 10.0.0.6:2379 0.0.0.0:* users:((\"etcd\",pid=101,fd=9))\nprocess|101|cri-containerd-ab.scope|etcd\n"
+        + "etcd|101|name|infra0\netcd|101|data-dir|/var/lib/etcd";
 
     [Theory]
     [InlineData("sockets|", EtcdCheckSeverity.Passed)]
     [InlineData(Etcd, EtcdCheckSeverity.Passed)]
-    [InlineData("sockets|\nss|LISTEN 0 1 *:2379 *:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711|session-3.scope|nc", EtcdCheckSeverity.Error)]
+    [InlineData(
+        "sockets|\nss|LISTEN 0 1 *:2379 *:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711|session-3.scope|nc", EtcdCheckSeverity.Error)]
     [InlineData("sockets|\nss|LISTEN 0 1 [::]:2379 [::]:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", EtcdCheckSeverity.Error)]
     [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:*", EtcdCheckSeverity.Error)]
     [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:* users:((\"etcd\",pid=101,fd=9))", EtcdCheckSeverity.Passed)]
-    [InlineData("sockets|\ntcp|   3: 0600000A:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1", EtcdCheckSeverity.Error)]
-    [InlineData("sockets|\ntcp|   3: 0600000A:094B 0700000A:C000 01 00000000:00000000 00:00000000 00000000     0        0 4242 1", EtcdCheckSeverity.Passed)]
-    [InlineData("sockets|\nss|LISTEN 0 1 127.0.0.1:2379 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", EtcdCheckSeverity.Passed)]
-    public void Fault17_A_port_that_another_process_uses_on_the_member_address_is_an_error(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Line(Ports(lines).First()));
+    [InlineData(
+        "sockets|\ntcp|   3: 0600000A:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1",
+        EtcdCheckSeverity.Error)]
+    [InlineData(
+        "sockets|\ntcp|   3: 0600000A:094B 0700000A:C000 01 00000000:00000000 00:00000000 00000000     0        0 4242 1",
+        EtcdCheckSeverity.Passed)]
+    [InlineData(
+        "sockets|\nss|LISTEN 0 1 127.0.0.1:2379 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", EtcdCheckSeverity.Passed)]
+    public void Fault17_A_port_that_another_process_uses_on_the_member_address_is_an_error(string lines, EtcdCheckSeverity severity)
+        => ApproveFinding(severity, Line(Ports(lines).First()));
 
     [Fact]
     public void Fault17_A_second_etcd_is_reported_with_its_data_directory()
     {
-        CheckResult[] results = [.. Ports("sockets|\nss|LISTEN 0 4096 127.0.0.1:2381 0.0.0.0:* users:((\"etcd\",pid=7,fd=9))\nprocess|7|etcd.service|etcd\netcd|7|data-dir|/var/lib/etcd/default")];
-        ApproveFindings(Lines(results), EtcdCheckSeverity.Passed, EtcdCheckSeverity.Passed, EtcdCheckSeverity.Error, EtcdCheckSeverity.Warning);
+        CheckResult[] results = [.. Ports(
+            "sockets|\nss|LISTEN 0 4096 127.0.0.1:2381 0.0.0.0:* users:((\"etcd\",pid=7,fd=9))\nprocess|7|etcd.service|etcd\n"
+            + "etcd|7|data-dir|/var/lib/etcd/default")];
+        ApproveFindings(
+            Lines(results), EtcdCheckSeverity.Passed, EtcdCheckSeverity.Passed, EtcdCheckSeverity.Error, EtcdCheckSeverity.Warning);
         Assert.Equal(("2381", (object?)7), (results[2].Target, results[2].Value));
     }
 
     [Fact]
     public void The_metrics_port_must_be_free_on_each_configured_address()
     {
-        EtcdMember member = new("infra0", "10.0.0.6") { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381,http://10.0.0.6:2381")] };
+        EtcdMember member =
+            new("infra0", "10.0.0.6") { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381,http://10.0.0.6:2381")] };
         HostAnswer answer = Facts("sockets|\nss|LISTEN 0 1 10.0.0.6:2381 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc");
 
         string[] lines = Lines(new PortCheck().Evaluate(Subject(change: t => t with { Members = [member] }), answer));
@@ -45,10 +58,12 @@ public sealed class NetworkCheckTests
 
     [Fact]
     public void A_port_that_the_etcd_of_another_member_uses_is_an_error()
-        => Assert.StartsWith("Error", Line(Ports(Etcd.Replace("infra0", "infra1", StringComparison.Ordinal)).First()), StringComparison.Ordinal);
+        => Assert.StartsWith(
+            "Error", Line(Ports(Etcd.Replace("infra0", "infra1", StringComparison.Ordinal)).First()), StringComparison.Ordinal);
 
     [Fact]
-    public void An_etcd_process_of_another_user_is_not_accepted_as_the_member() => ApproveFinding(EtcdCheckSeverity.Error, Line(Ports(Etcd + "\netcd|101|user|1001").First()));
+    public void An_etcd_process_of_another_user_is_not_accepted_as_the_member()
+        => ApproveFinding(EtcdCheckSeverity.Error, Line(Ports(Etcd + "\netcd|101|user|1001").First()));
 
     [Fact]
     public void A_missing_response_does_not_count_as_free_ports()
@@ -69,7 +84,9 @@ public sealed class NetworkCheckTests
 
     [Fact]
     public void An_IPv6_socket_of_proc_is_read()
-        => Assert.Equal(new(IPAddress.Parse("fd00:10::6"), 2380, null), ListeningSocket.ReadProc("   0: 100000FD000000000000000006000000:094C 00000000000000000000000000000000:0000 0A 0"));
+        => Assert.Equal(
+            new(IPAddress.Parse("fd00:10::6"), 2380, null),
+            ListeningSocket.ReadProc("   0: 100000FD000000000000000006000000:094C 00000000000000000000000000000000:0000 0A 0"));
 
     [Theory]
     [InlineData("0|", true, EtcdCheckSeverity.Passed)]
@@ -87,7 +104,9 @@ public sealed class NetworkCheckTests
     {
         EtcdTopology topology = Samples.Guide();
         CheckResult result = Assert.Single(ReachabilityCheck.Evaluate(
-            Answer($"reach|infra1:2379|0|\nreach|infra1:2380|{answer}"), topology.Members[0], [new(topology.Members[1], 2380, isListening)]));
+            Answer($"reach|infra1:2379|0|\nreach|infra1:2380|{answer}"),
+            topology.Members[0],
+            [new(topology.Members[1], 2380, isListening)]));
         Assert.Equal("infra1:2380", result.Target);
         ApproveFinding(severity, Line(result));
     }
@@ -96,7 +115,8 @@ public sealed class NetworkCheckTests
     public void Fault16_The_remedy_names_the_port_and_both_hosts_and_a_missing_result_is_a_warning()
     {
         EtcdMember[] members = [.. Samples.Guide().Members];
-        CheckResult[] results = [.. ReachabilityCheck.Evaluate(Answer("reach|infra1:2380|124|"), members[0], [new(members[1], 2380, true), new(members[2], 2380, true)])];
+        CheckResult[] results = [.. ReachabilityCheck.Evaluate(
+            Answer("reach|infra1:2380|124|"), members[0], [new(members[1], 2380, true), new(members[2], 2380, true)])];
         Wording.Approve(results[0].Remedy);
         ApproveFinding(EtcdCheckSeverity.Warning, Line(results[1]));
     }
@@ -124,7 +144,10 @@ public sealed class NetworkCheckTests
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
         PreflightSubject subject = Subject(change: t => t with { ImageTag = "3.5.24-0" });
-        Assert.Contains("crictl --runtime-endpoint unix:///run/containerd/containerd.sock", ImageCheck.Script(subject, facts), StringComparison.Ordinal);
+        Assert.Contains(
+            "crictl --runtime-endpoint unix:///run/containerd/containerd.sock",
+            ImageCheck.Script(subject, facts),
+            StringComparison.Ordinal);
         ApproveFinding(severity, Line(ImageCheck.Evaluate(subject, facts, Answer(answer))));
     }
 
@@ -135,9 +158,12 @@ public sealed class NetworkCheckTests
         "sandbox-image|\nsandbox-registry|124|",
         EtcdCheckSeverity.Warning,
         "sandbox_image in /etc/containerd/config.toml")]
-    public void A_missing_sandbox_image_is_a_warning_with_a_remedy_unless_its_registry_is_reachable(string answer, EtcdCheckSeverity severity, string remedy)
+    public void A_missing_sandbox_image_is_a_warning_with_a_remedy_unless_its_registry_is_reachable(
+        string answer, EtcdCheckSeverity severity, string remedy)
     {
-        HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\ncontainerd-config|plugins.cri.sandbox_image = 'r.invalid:5000/pause:3.9'");
+        HostAnswer facts = Facts(
+            "kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\n"
+            + "containerd-config|plugins.cri.sandbox_image = 'r.invalid:5000/pause:3.9'");
         Assert.Contains("connect r.invalid 5000)", ImageCheck.Script(Subject(), facts), StringComparison.Ordinal);
         CheckResult result = Assert.Single(ImageCheck.EvaluateSandbox(Subject(), facts, Answer(answer)));
         Assert.Equal(EtcdHostCheckKind.SandboxImage, result.Check);
@@ -153,15 +179,20 @@ public sealed class NetworkCheckTests
     public void The_registry_endpoint_is_derived_from_the_image_repository(string repository, string endpoint)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
-        Assert.Contains($"connect {endpoint})", ImageCheck.Script(Subject(change: t => t with { ImageRepository = repository }), facts), StringComparison.Ordinal);
+        Assert.Contains(
+            $"connect {endpoint})",
+            ImageCheck.Script(Subject(change: t => t with { ImageRepository = repository }), facts),
+            StringComparison.Ordinal);
     }
 
     [Fact]
     public void Fault25_The_image_is_not_checked_without_an_image_tool_or_with_an_ambiguous_runtime()
     {
         HostAnswer noTool = Facts("kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock");
-        Assert.Equal(("", "ImageToolNotFound"), (ImageCheck.Script(Subject(), noTool), ImageCheck.Evaluate(Subject(), noTool, Answer("")).ErrorId));
-        HostAnswer ambiguous = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\nsocket|crio|/run/crio/crio.sock");
+        Assert.Equal(
+            ("", "ImageToolNotFound"), (ImageCheck.Script(Subject(), noTool), ImageCheck.Evaluate(Subject(), noTool, Answer("")).ErrorId));
+        HostAnswer ambiguous =
+            Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\nsocket|crio|/run/crio/crio.sock");
         ApproveFinding(EtcdCheckSeverity.Information, Line(ImageCheck.Evaluate(Subject(), ambiguous, Answer(""))));
     }
 

@@ -20,10 +20,16 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         await using TestHost other = await TestHost.CreateAsync(shell);
         EtcdTopology cluster = NewCluster();
 
-        EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Reachability);
+        EtcdHostCheck[] rows =
+            Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Reachability);
 
         Assert.Equal(
-            [("infra0", $"infra1:{cluster.ClientPort}"), ("infra0", $"infra1:{cluster.PeerPort}"), ("infra1", $"infra0:{cluster.ClientPort}"), ("infra1", $"infra0:{cluster.PeerPort}")],
+            [
+                ("infra0", $"infra1:{cluster.ClientPort}"),
+                ("infra0", $"infra1:{cluster.PeerPort}"),
+                ("infra1", $"infra0:{cluster.ClientPort}"),
+                ("infra1", $"infra0:{cluster.PeerPort}"),
+            ],
             rows.Select(r => (r.Member.Name, r.Target)));
         Assert.All(rows, r => Assert.Equal(EtcdCheckSeverity.Passed, r.Severity));
         Assert.All(cluster.Members, m => Assert.False(Listens(m.Address, cluster.ClientPort) || Listens(m.Address, cluster.PeerPort)));
@@ -37,7 +43,8 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         other.Write("/etc/kubernetes/manifests/etcd.yaml", "kind: Pod\n");
         EtcdTopology cluster = NewCluster();
 
-        EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Reachability, member: 0);
+        EtcdHostCheck[] rows = Of(
+            await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Reachability, member: 0);
 
         Assert.All(rows, r => Assert.Equal(EtcdCheckSeverity.Information, r.Severity));
         Wording.Approve(rows[0].Finding, @"(?<=:)\d+");
@@ -51,9 +58,16 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         other.Install("date", "exec /usr/bin/date -d '+10 minutes' \"$@\"");
         EtcdTopology cluster = NewCluster();
 
-        EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Clock);
+        EtcdHostCheck[] rows =
+            Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Clock);
 
-        Assert.Equal([("infra0", "", EtcdCheckSeverity.Passed), ("infra1", "", EtcdCheckSeverity.Error), ("infra1", "workstation", EtcdCheckSeverity.Warning)], rows.Select(r => (r.Member.Name, r.Target, r.Severity)));
+        Assert.Equal(
+            [
+                ("infra0", "", EtcdCheckSeverity.Passed),
+                ("infra1", "", EtcdCheckSeverity.Error),
+                ("infra1", "workstation", EtcdCheckSeverity.Warning),
+            ],
+            rows.Select(r => (r.Member.Name, r.Target, r.Severity)));
         Assert.InRange((TimeSpan)rows[1].Value!, TimeSpan.FromMinutes(9), TimeSpan.FromMinutes(11));
     }
 
@@ -66,7 +80,11 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         EtcdTopology cluster = NewCluster();
         cluster = cluster with { Members = [.. cluster.Members, new("infra2", "192.0.2.8")] };
         var down = new PreflightHost(
-            cluster.Members[2], "ubuntu@192.0.2.8", NoStaging, null, new EtcdSshException(EtcdError.SshHostUnreachable, "192.0.2.8:22", "No route to host") { Subject = "ubuntu@192.0.2.8" });
+            cluster.Members[2],
+            "ubuntu@192.0.2.8",
+            NoStaging,
+            null,
+            new EtcdSshException(EtcdError.SshHostUnreachable, "192.0.2.8:22", "No route to host") { Subject = "ubuntu@192.0.2.8" });
 
         IReadOnlyList<EtcdHostCheck> rows = await RunAsync(cluster, null, null, Host(cluster, 0, passed), Host(cluster, 1, closed), down);
 

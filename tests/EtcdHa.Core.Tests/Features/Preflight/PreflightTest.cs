@@ -33,7 +33,8 @@ public abstract class PreflightTest
     private protected static async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(
         EtcdTopology topology, PreflightOptions? options = null, CancellationToken? cancellationToken = null, params PreflightHost[] hosts)
         => await HostPreflight.RunAsync(
-            topology, hosts, options ?? new(SkipDiskLatency: true), TimeProvider.System, _ => { }, cancellationToken ?? TestContext.Current.CancellationToken);
+            topology, hosts, options ?? new(SkipDiskLatency: true), TimeProvider.System, _ => { },
+            cancellationToken ?? TestContext.Current.CancellationToken);
 
     private protected static PreflightHost Host(EtcdTopology topology, int member, TestHost host, ExpectedFiles? expected = null)
         => new(topology.Members[member], TestHost.HostName, expected ?? NoStaging, host.Session, null);
@@ -43,7 +44,9 @@ public abstract class PreflightTest
 
     /// <summary>Lists the host's files without the times of directories, which a temporary probe file changes.</summary>
     private protected static string[] Paths(TestHost host)
-        => [.. host.Snapshot().Split('\n').Select(l => l.Split(' ')).Select(f => f is [_, "d", ..] ? string.Join(' ', f[..5]) : string.Join(' ', f)).Order()];
+        => [.. host.Snapshot().Split('\n')
+            .Select(l => l.Split(' '))
+            .Select(f => f is [_, "d", ..] ? string.Join(' ', f[..5]) : string.Join(' ', f)).Order()];
 
     private protected static bool Listens(string address, int port)
     {

@@ -20,7 +20,9 @@ public sealed class TemporaryListenerTests : PreflightTest
         string marker = "etcdha-preflight-" + Guid.NewGuid().ToString("N");
 
         string started = await RunAsync(host, TemporaryListener.Script(subject, marker));
-        Assert.Equal([.. TemporaryListener.Ports(subject).Select(p => $"listener|{p}")], started.Split('\n').Where(l => l.StartsWith("listener|", StringComparison.Ordinal)));
+        Assert.Equal(
+            [.. TemporaryListener.Ports(subject).Select(p => $"listener|{p}")],
+            started.Split('\n').Where(l => l.StartsWith("listener|", StringComparison.Ordinal)));
         Assert.All(TemporaryListener.Ports(subject), port => Assert.True(Listens(address, port)));
 
         Assert.Contains("listener-was|listening", await RunAsync(host, TemporaryListener.StopScript(marker)), StringComparison.Ordinal);

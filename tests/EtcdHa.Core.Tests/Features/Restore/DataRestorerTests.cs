@@ -32,7 +32,8 @@ public sealed class DataRestorerTests
 
         Assert.Equal(("new", "new"), (host.Read("/var/lib/etcd/member/snap/db"), host.Read("/var/lib/etcd/wal/0.wal")));
         Assert.False(Directory.Exists(host["/var/lib/etcd/member/wal"]));
-        Assert.Equal("old", await File.ReadAllTextAsync(Assert.Single(Directory.GetDirectories(host["/var/lib/etcd"], "wal.2*")) + "/0.wal", Token));
+        Assert.Equal(
+            "old", await File.ReadAllTextAsync(Assert.Single(Directory.GetDirectories(host["/var/lib/etcd"], "wal.2*")) + "/0.wal", Token));
         Assert.Single(Directory.GetFiles(host["/etc/kubernetes"], "etcd.yaml.stopped.2*"));
         Assert.False(File.Exists(host[MemberSteps.StoppedManifestPath]));
     }
@@ -45,7 +46,10 @@ public sealed class DataRestorerTests
 
         await On(host).MarkAsync("source", new(7, 900), isDamaged: false, Token);
 
-        Assert.Equal("precious", await File.ReadAllTextAsync(Assert.Single(Directory.GetDirectories(host["/var/lib/etcd"], "restore.2*")) + "/backup.db", Token));
+        Assert.Equal(
+            "precious",
+            await File.ReadAllTextAsync(
+                Assert.Single(Directory.GetDirectories(host["/var/lib/etcd"], "restore.2*")) + "/backup.db", Token));
         Assert.Equal("new|source|7|900\n", host.Read(Folder + "/mark"));
     }
 
@@ -91,7 +95,8 @@ public sealed class DataRestorerTests
         Assert.False(Directory.Exists(host[Folder]));
     }
 
-    private static DataRestorer On(TestHost host, EtcdTopology? topology = null) => new(host.Session, TestHost.FirstMember(topology ?? Topology));
+    private static DataRestorer On(TestHost host, EtcdTopology? topology = null)
+        => new(host.Session, TestHost.FirstMember(topology ?? Topology));
 
     private static string Of(string content) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)));
 }

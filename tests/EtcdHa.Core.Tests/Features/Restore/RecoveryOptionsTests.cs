@@ -18,7 +18,9 @@ public sealed class RecoveryOptionsTests
 
         IReadOnlyList<EtcdRecoveryOption> found = Options(facts with { Snapshots = [new(foreign), new(older), new(newer)] });
 
-        Assert.Equal([(1, "newer"), (2, "infra0"), (3, "older"), (null, "infra1"), (null, "infra2"), (null, "foreign")], found.Select(o => (o.Number, o.Source)));
+        Assert.Equal(
+            [(1, "newer"), (2, "infra0"), (3, "older"), (null, "infra1"), (null, "infra2"), (null, "foreign")],
+            found.Select(o => (o.Number, o.Source)));
         Assert.Matches(@"\b20\b.*\b500\b", found[2].DataLoss);
         Assert.Equal((EtcdRecoveryMethod.None, ""), (found[^1].Method, found[^1].Command));
     }
@@ -28,7 +30,9 @@ public sealed class RecoveryOptionsTests
     {
         ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]));
 
-        Assert.Equal(["/prod/backup.db", "infra0"], Options(facts with { Hosts = [.. facts.Hosts.Select(h => h with { Position = null })] }).Take(2).Select(o => o.Source));
+        Assert.Equal(
+            ["/prod/backup.db", "infra0"],
+            Options(facts with { Hosts = [.. facts.Hosts.Select(h => h with { Position = null })] }).Take(2).Select(o => o.Source));
     }
 
     [Fact]
@@ -52,7 +56,8 @@ public sealed class RecoveryOptionsTests
 
         Assert.Equal(EtcdRecoveryMethod.Start, found[0].Method);
         Assert.Contains(
-            "-FromMember infra0 -SingleMember", Assert.Single(found, o => o.Command.StartsWith("Restore-", StringComparison.Ordinal)).Command,
+            "-FromMember infra0 -SingleMember",
+            Assert.Single(found, o => o.Command.StartsWith("Restore-", StringComparison.Ordinal)).Command,
             StringComparison.Ordinal);
     }
 

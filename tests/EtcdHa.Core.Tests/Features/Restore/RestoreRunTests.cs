@@ -19,7 +19,9 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 
-/// <summary>Runs a whole restore with the real host scripts. etcd and etcdutl are fakes. infra0 has data, and infra1 has lost its data.</summary>
+/// <summary>
+/// Runs a whole restore with the real host scripts. etcd and etcdutl are fakes. infra0 has data, and infra1 has lost its data.
+/// </summary>
 [Integration]
 public sealed class RestoreRunTests : IAsyncDisposable
 {
@@ -68,7 +70,9 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.Empty((await RestoreAsync(Survivor)).Errors);
 
         Assert.All(Hosts, host => Assert.Equal(Snapshot[..^32], File.ReadAllBytes(host[HostDatabase.PathOf(Cluster.Topology)])));
-        Assert.All(Hosts, host => Assert.Contains("--initial-cluster-state=existing", host.Read(MemberSteps.ManifestPath), StringComparison.Ordinal));
+        Assert.All(
+            Hosts,
+            host => Assert.Contains("--initial-cluster-state=existing", host.Read(MemberSteps.ManifestPath), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -91,7 +95,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
-        RestoreRequest source = Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SkipsHashCheck = true, SourceCluster = SnapshotCluster };
+        RestoreRequest source =
+            Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SkipsHashCheck = true, SourceCluster = SnapshotCluster };
         Hosts[1].Write(RestoreFails, "");
         Assert.Equal("build-data", FailedPhase(await RestoreAsync(source)));
         string first = Hosts[0].Read(RestoreLog);
@@ -103,7 +108,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.Equal(first, Hosts[0].Read(RestoreLog));
         Assert.NotEqual(Cluster.Topology.InitialClusterToken, restored.Topology.InitialClusterToken);
         Assert.All(Hosts, host => Assert.Matches(
-            $"--initial-cluster-token={restored.Topology.InitialClusterToken} .*--bump-revision=[0-9]{{10,}} --mark-compacted", host.Read(RestoreLog)));
+            $"--initial-cluster-token={restored.Topology.InitialClusterToken} .*--bump-revision=[0-9]{{10,}} --mark-compacted",
+            host.Read(RestoreLog)));
         Assert.False(_etcd.HasNoSpaceAlarm);
         Assert.All(Hosts, host => Assert.False(Directory.Exists(host[RestoreRecord.Folder(Cluster.Topology)])));
     }
@@ -117,7 +123,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         Cluster.Topology = Cluster.Topology with { ExtraArgs = [new(EtcdQuota.Flag, "100000000")] };
         Assert.Empty((await RestoreAsync(Survivor)).Errors);
-        Assert.All(Hosts, host => Assert.Contains($"--{EtcdQuota.Flag}=100000000", host.Read(MemberSteps.ManifestPath), StringComparison.Ordinal));
+        Assert.All(
+            Hosts, host => Assert.Contains($"--{EtcdQuota.Flag}=100000000", host.Read(MemberSteps.ManifestPath), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -138,7 +145,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
 
         await RequireRefusedAsync(
-            expected, fromSnapshot ? Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster } : Survivor);
+            expected,
+            fromSnapshot ? Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster } : Survivor);
     }
 
     [Fact]
@@ -147,7 +155,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
 
-        await RequireRefusedAsync("RestoreSourceUnidentified", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = "1" });
+        await RequireRefusedAsync(
+            "RestoreSourceUnidentified", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = "1" });
     }
 
     [Fact]
@@ -157,7 +166,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
         Directory.Delete(Cluster.StagingPath, recursive: true);
 
-        await RequireRefusedAsync("HostCaMismatch", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster });
+        await RequireRefusedAsync(
+            "HostCaMismatch", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster });
         Assert.False(Directory.Exists(Cluster.StagingPath));
     }
 
@@ -171,7 +181,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         Assert.Empty((await RestoreAsync(Survivor)).Errors);
 
-        Assert.All(Hosts, host => Assert.Equal((true, 1, false), (host.IsBackupTimerActive(), host.BackupsStarted(), File.Exists(host[CaKey]))));
+        Assert.All(
+            Hosts, host => Assert.Equal((true, 1, false), (host.IsBackupTimerActive(), host.BackupsStarted(), File.Exists(host[CaKey]))));
         Assert.All(Hosts, host => Assert.Contains("maxPods: 17", host.Read(KubeletOptions.DefaultConfigPath), StringComparison.Ordinal));
     }
 
@@ -183,7 +194,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost });
         var folder = new StagingFolder(Cluster.StagingPath);
         EtcdMember replaced = Cluster.Topology.Members[1];
-        await folder.Certificates(Cluster.Topology, replaced with { Address = "10.0.0.99" }, DateTimeOffset.UtcNow).EnsureAsync(CertificateReplacement.All, Token);
+        await folder.Certificates(Cluster.Topology, replaced with { Address = "10.0.0.99" }, DateTimeOffset.UtcNow)
+            .EnsureAsync(CertificateReplacement.All, Token);
         if (!hasCaKey)
         {
             File.Delete(folder.CaKeyPath);
@@ -215,7 +227,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
     [InlineData("infra2", "", "RestoreHostUnreachable")]
     [InlineData("infra2", "infra2", null)]
     [InlineData("infra1 infra2", "infra1 infra2", "RestoreWithoutQuorum")]
-    public async Task A_restore_leaves_out_only_a_minority_of_hosts_that_are_named_as_lost(string unreachable, string lost, string? expected)
+    public async Task A_restore_leaves_out_only_a_minority_of_hosts_that_are_named_as_lost(
+        string unreachable, string lost, string? expected)
     {
         _cluster = await TestCluster.CreateAsync(3);
         Cluster.Topology = Cluster.Topology with { InitialClusterToken = "first-build" };
@@ -253,7 +266,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         await using EtcdClusterClient health = Health(Cluster.Hosts);
         RestoreRequest request = Survivor with { NewFile = Cluster.Topology with { Path = Cluster.StagingPath + ".yaml" } };
-        await Runner.RunAsync(Cluster.Context(health: health).WithRun(), run => new RestoreProcedure(run, request), plan => DeclineAsync(plan.Full), Token);
+        await Runner.RunAsync(
+            Cluster.Context(health: health).WithRun(), run => new RestoreProcedure(run, request), plan => DeclineAsync(plan.Full), Token);
 
         Wording.Mentions(plan, Command, "without encryption", "planted");
 
@@ -303,7 +317,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
-        RestoreRequest source = Survivor with { Survivor = null, SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster };
+        RestoreRequest source =
+            Survivor with { Survivor = null, SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster };
         Hosts[1].Write(RestoreFails, "");
         await RestoreAsync(source);
         File.Delete(Hosts[1][RestoreFails]);
@@ -359,7 +374,9 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         Assert.Equal([errorId], restore.ErrorIds().Distinct());
         Assert.Equal(EtcdRunOutcome.Refused, restore.Outcome);
-        Assert.All(Hosts, host => Assert.Equal((true, false), (HasManifest(host), Directory.Exists(host[RestoreRecord.Folder(Cluster.Topology)]))));
+        Assert.All(
+            Hosts,
+            host => Assert.Equal((true, false), (HasManifest(host), Directory.Exists(host[RestoreRecord.Folder(Cluster.Topology)]))));
     }
 
     private async Task BuildAsync(Func<EtcdTopology, EtcdTopology>? change = null, bool canRaiseRevision = true, int members = 2)

@@ -31,7 +31,8 @@ public sealed class RestoredKubernetesTests
     {
         await using TestHost host = await ControlPlaneAsync(Stacked);
         EtcdTopology topology = Make.Topology();
-        var update = new KubeadmConfigUpdate(topology, "/staging", host.Session, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!);
+        var update = new KubeadmConfigUpdate(
+            topology, "/staging", host.Session, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!);
         Assert.Equal([], (await KubeadmConfigStatus.CheckAsync(host.Session, topology, Token))!.OutdatedEndpoints!);
 
         await update.ObserveAsync(Token);
@@ -39,20 +40,24 @@ public sealed class RestoredKubernetesTests
 
         Assert.Equal(new KubeadmConfigCheck(null), await KubeadmConfigStatus.CheckAsync(host.Session, topology, Token));
         string text = (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!.Text;
-        Assert.Equal(["https://10.0.0.6:2379", "https://10.0.0.7:2379", "https://10.0.0.8:2379"], ObservedExternalEtcd.Read(text, "").Endpoints);
+        Assert.Equal(
+            ["https://10.0.0.6:2379", "https://10.0.0.7:2379", "https://10.0.0.8:2379"], ObservedExternalEtcd.Read(text, "").Endpoints);
         Assert.Contains("certFile: /etc/kubernetes/pki/apiserver-etcd-client.crt", text, StringComparison.Ordinal);
         Assert.DoesNotContain("local", text, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("resources:\n- providers:\n  - aescbc:\n      keys:\n      - name: key2 # name: key1\n        secret: c2VjcmV0\n      # - name: key1\n")]
+    [InlineData(
+        "resources:\n- providers:\n  - aescbc:\n      keys:\n      - name: key2 # name: key1\n"
+        + "        secret: c2VjcmV0\n      # - name: key1\n")]
     [InlineData("""{"resources": [{"providers": [{"aescbc": {"keys": [{"secret": "c2VjcmV0", "name": "key2"}]}}]}]}""")]
     public async Task The_names_of_the_encryption_keys_are_read_without_the_keys(string text)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/kubernetes/encryption.yaml", text);
 
-        EncryptionConfiguration found = (await host.Session.QueryAsync(EncryptionConfiguration.Query("/etc/kubernetes/encryption.yaml"), Token))!;
+        EncryptionConfiguration found =
+            (await host.Session.QueryAsync(EncryptionConfiguration.Query("/etc/kubernetes/encryption.yaml"), Token))!;
 
         Assert.True(found.Has(EncryptionKey.Of("k8s:enc:aescbc:v1:key2:a:b"u8)!));
         Assert.False(found.Has(EncryptionKey.Of("k8s:enc:aescbc:v1:key1:data"u8)!));
@@ -64,9 +69,11 @@ public sealed class RestoredKubernetesTests
     public async Task A_key_name_counts_only_for_the_provider_that_lists_it()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        host.Write("/etc/kubernetes/encryption.yaml", "providers:\n- secretbox:\n    keys: [{name: key1}]\n- aescbc:\n    keys: [{name: key2}]\n");
+        host.Write(
+            "/etc/kubernetes/encryption.yaml", "providers:\n- secretbox:\n    keys: [{name: key1}]\n- aescbc:\n    keys: [{name: key2}]\n");
 
-        EncryptionConfiguration found = (await host.Session.QueryAsync(EncryptionConfiguration.Query("/etc/kubernetes/encryption.yaml"), Token))!;
+        EncryptionConfiguration found =
+            (await host.Session.QueryAsync(EncryptionConfiguration.Query("/etc/kubernetes/encryption.yaml"), Token))!;
 
         Assert.True(found.Has(new("secretbox", "key1")) && found.Has(new("aescbc", "key2")));
         Assert.False(found.Has(new("aescbc", "key1")));
@@ -77,7 +84,8 @@ public sealed class RestoredKubernetesTests
         TestHost host = await TestHost.CreateAsync();
         host.Write(HostApiServer.Path, ApiServerManifestTests.OfKubeadm);
         host.Write("/etc/kubernetes/admin.conf", "");
-        host.Write("/run/configmap", JsonSerializer.Serialize(new { metadata = new { }, data = new { ClusterConfiguration = configuration } }));
+        host.Write(
+            "/run/configmap", JsonSerializer.Serialize(new { metadata = new { }, data = new { ClusterConfiguration = configuration } }));
         host.Install("kubectl", "case $* in *replace*) cat > /run/configmap ;; *) cat /run/configmap ;; esac");
         return host;
     }

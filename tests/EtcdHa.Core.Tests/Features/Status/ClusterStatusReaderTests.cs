@@ -43,7 +43,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         ConcurrentBag<EtcdClusterStatus> rows = [];
         var options = new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = TestContext.Current.CancellationToken };
 
-        await Parallel.ForEachAsync(all, options, async (topology, token) => rows.Add(await reader.ReadAsync(topology, cluster.StagingPath, token)));
+        await Parallel.ForEachAsync(
+            all, options, async (topology, token) => rows.Add(await reader.ReadAsync(topology, cluster.StagingPath, token)));
 
         foreach (IGrouping<string, EtcdClusterStatus> same in rows.GroupBy(r => $"{r.State} {r.Reason}"))
         {
@@ -52,7 +53,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
 
         Assert.Equal(100, rows.DistinctBy(r => r.Cluster).Count());
         EtcdClusterStatus valid = Assert.Single(rows, r => r.State != EtcdClusterState.Unknown);
-        Assert.Equal(("real", EtcdClusterState.Ok, "", 3, 1), (valid.Cluster, valid.State, valid.Reason, valid.Healthy, valid.FaultTolerance));
+        Assert.Equal(
+            ("real", EtcdClusterState.Ok, "", 3, 1), (valid.Cluster, valid.State, valid.Reason, valid.Healthy, valid.FaultTolerance));
         Assert.All(rows.Where(r => r != valid), r => Assert.NotEmpty(r.Reason));
     }
 
@@ -85,7 +87,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         using var shared = new SshConnectionPool(keepsIdle: false);
         var reader = new ClusterStatusReader(
             shared.CreateConnector(_ => connector), Targets,
-            new() { Route = EtcdRoute.Ssh, Parts = WithoutHosts, Limits = FactLimits.Within(TimeSpan.FromSeconds(80)) }, TimeProvider.System);
+            new() { Route = EtcdRoute.Ssh, Parts = WithoutHosts, Limits = FactLimits.Within(TimeSpan.FromSeconds(80)) },
+            TimeProvider.System);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
 

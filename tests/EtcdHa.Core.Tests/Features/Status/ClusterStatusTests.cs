@@ -45,7 +45,8 @@ public sealed class ClusterStatusTests
     [InlineData("TTL", Unknown, 0)]
     [InlineData("N??", Unknown, 0)]
     [InlineData("???", Unknown, 0)]
-    public void The_state_and_the_fault_tolerance_follow_from_the_number_of_healthy_members(string members, EtcdClusterState state, int faultTolerance)
+    public void The_state_and_the_fault_tolerance_follow_from_the_number_of_healthy_members(
+        string members, EtcdClusterState state, int faultTolerance)
     {
         EtcdClusterStatus status = Status(members);
 
@@ -69,14 +70,30 @@ public sealed class ClusterStatusTests
         { "lag", Health with { RaftIndex = 4000, RaftAppliedIndex = 4000 }, Degraded, "a member is 6000 entries behind" },
         { "versions", Health with { Version = "3.6.14" }, Degraded, "an upgrade is unfinished; the members run etcd 3.5.33 and 3.6.14" },
         { "patches", Health with { Version = "3.5.34" }, Ok, "" },
-        { "certificate", Health with { CertificateNotAfter = Now.AddDays(29) }, Degraded, "a certificate expires on 2027-01-21 08:00:00 UTC" },
-        { "alarms not read", Health with { Healthy = false, Error = "Unable to fetch the alarm list" }, Degraded, "infra0: alarms and the database size were not checked: Unable to fetch the alarm list" },
-        { "no status", Health with { MemberId = null }, Degraded, "infra0: alarms and the database size were not checked: the member did not return its status" },
+        {
+            "certificate",
+            Health with { CertificateNotAfter = Now.AddDays(29) },
+            Degraded,
+            "a certificate expires on 2027-01-21 08:00:00 UTC",
+        },
+        {
+            "alarms not read",
+            Health with { Healthy = false, Error = "Unable to fetch the alarm list" },
+            Degraded,
+            "infra0: alarms and the database size were not checked: Unable to fetch the alarm list",
+        },
+        {
+            "no status",
+            Health with { MemberId = null },
+            Degraded,
+            "infra0: alarms and the database size were not checked: the member did not return its status",
+        },
     };
 
     [Theory]
     [MemberData(nameof(Troubles))]
-    public void A_problem_of_one_member_sets_the_state_and_the_reason_of_the_cluster(string what, EtcdEndpointHealth health, EtcdClusterState state, string reason)
+    public void A_problem_of_one_member_sets_the_state_and_the_reason_of_the_cluster(
+        string what, EtcdEndpointHealth health, EtcdClusterState state, string reason)
     {
         EtcdQuorum quorum = Quorum("SSS");
         EtcdClusterStatus status = Of(quorum with { Members = [quorum.Members[0] with { Health = health }, .. quorum.Members.Skip(1)] });
@@ -88,7 +105,8 @@ public sealed class ClusterStatusTests
     public void A_single_member_whose_applied_index_is_ahead_of_its_Raft_index_has_no_lag()
     {
         EtcdQuorum quorum = Quorum("S");
-        EtcdClusterStatus status = Of(quorum with { Members = [quorum.Members[0] with { Health = Health with { RaftAppliedIndex = 10001 } }] });
+        EtcdClusterStatus status =
+            Of(quorum with { Members = [quorum.Members[0] with { Health = Health with { RaftAppliedIndex = 10001 } }] });
 
         Assert.Equal(0ul, status.Lag);
     }
@@ -134,7 +152,11 @@ public sealed class ClusterStatusTests
         };
         EtcdBackup[] backups =
         [
-            Backup(1, "c1", new EtcdSnapshotFinding(EtcdSnapshotFault.ChecksumMismatch, "")), Backup(2, "c2"), Backup(2, null), Backup(4, "c1"), Backup(3, "c1"),
+            Backup(1, "c1", new EtcdSnapshotFinding(EtcdSnapshotFault.ChecksumMismatch, "")),
+            Backup(2, "c2"),
+            Backup(2, null),
+            Backup(4, "c1"),
+            Backup(3, "c1"),
         ];
 
         Assert.Equal(Now.AddHours(-3), ClusterStatus.Of(Facts(Quorum("SSS")) with { Backups = backups }).VerifiedBackup);
@@ -156,7 +178,9 @@ public sealed class ClusterStatusTests
             }),
         ];
 
-        Assert.Equal(expected, ClusterStatus.Of(Facts(quorum) with { Schedule = new() { Topology = quorum.Topology, Time = Now, Hosts = hosts } }).State);
+        Assert.Equal(
+            expected,
+            ClusterStatus.Of(Facts(quorum) with { Schedule = new() { Topology = quorum.Topology, Time = Now, Hosts = hosts } }).State);
     }
 
     [Fact]
@@ -193,7 +217,10 @@ public sealed class ClusterStatusTests
     }
 
     internal static EtcdClusterStatus Status(string members, string? name = null)
-        => ClusterStatus.Of(Facts(Quorum(members, name)) with { CertificateNotAfter = members.Contains('S', StringComparison.Ordinal) ? Now.AddDays(200) : null });
+        => ClusterStatus.Of(Facts(Quorum(members, name)) with
+        {
+            CertificateNotAfter = members.Contains('S', StringComparison.Ordinal) ? Now.AddDays(200) : null,
+        });
 
     internal static EtcdClusterStatus WithAlarm(string alarm)
     {
@@ -223,7 +250,14 @@ public sealed class ClusterStatusTests
         EtcdMember[] all = [.. members.Select((_, i) => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))];
         return new()
         {
-            Topology = new EtcdTopology { Name = name, KubernetesVersion = "v1.36.3", Members = all, ClusterId = "c1", Path = Path.GetFullPath("/prod/etcd.yaml") },
+            Topology = new EtcdTopology
+            {
+                Name = name,
+                KubernetesVersion = "v1.36.3",
+                Members = all,
+                ClusterId = "c1",
+                Path = Path.GetFullPath("/prod/etcd.yaml"),
+            },
             ClusterId = members.Contains('S', StringComparison.Ordinal) ? "c1" : null,
             IsMemberListKnown = members.Contains('S', StringComparison.Ordinal),
             Members =
@@ -235,7 +269,12 @@ public sealed class ClusterStatusTests
                     Member = all[i],
                     PeerUrls = members.Contains('S', StringComparison.Ordinal) ? [$"https://{all[i].Address}:2380"] : [],
                     IsLeader = i == 0 && c == 'S',
-                    ServingState = c switch { 'S' => EtcdServingState.Serving, 'N' or 'T' => EtcdServingState.NotServing, _ => EtcdServingState.Unknown },
+                    ServingState = c switch
+                    {
+                        'S' => EtcdServingState.Serving,
+                        'N' or 'T' => EtcdServingState.NotServing,
+                        _ => EtcdServingState.Unknown,
+                    },
                     Reason = c == 'S' ? "" : "connection refused",
                     Health = c switch
                     {

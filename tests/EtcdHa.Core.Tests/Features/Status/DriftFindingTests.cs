@@ -79,7 +79,8 @@ public sealed class DriftFindingTests
         EtcdQuorumMember[] members = [.. Healthy.Quorum.Members.Select(m => m with { Health = m.Health! with { Alarms = ["CORRUPT"] } })];
         ClusterFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = members } }) with
         {
-            Comparison = [.. Healthy.Comparison.Select(row => row.Name == "infra2" ? row with { State = EtcdDataState.Inconsistent } : row)],
+            Comparison =
+                [.. Healthy.Comparison.Select(row => row.Name == "infra2" ? row with { State = EtcdDataState.Inconsistent } : row)],
         };
 
         IReadOnlyList<EtcdMemberStatus> rows = MemberStatuses.Of(facts);
@@ -94,17 +95,20 @@ public sealed class DriftFindingTests
     {
         EtcdQuorumMember[] members =
         [
-            .. Healthy.Quorum.Members.Select(m => m with { Health = m.Health! with { Alarms = ["CORRUPT"], AlarmOwners = [("3", "CORRUPT")] } }),
+            .. Healthy.Quorum.Members.Select(
+                m => m with { Health = m.Health! with { Alarms = ["CORRUPT"], AlarmOwners = [("3", "CORRUPT")] } }),
         ];
 
-        IReadOnlyList<EtcdMemberStatus> rows = MemberStatuses.Of(Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = members } }));
+        IReadOnlyList<EtcdMemberStatus> rows =
+            MemberStatuses.Of(Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = members } }));
 
         Assert.Equal([0, 0, 1], rows.Select(row => row.Alarms!.Count));
     }
 
     [Fact]
     public void Alarms_are_unknown_if_no_member_answers()
-        => Assert.All(MemberStatuses.Of(Healthy.With(ClusterView.NotQueried(Healthy.Topology, "no answer"))), row => Assert.Null(row.Alarms));
+        => Assert.All(
+            MemberStatuses.Of(Healthy.With(ClusterView.NotQueried(Healthy.Topology, "no answer"))), row => Assert.Null(row.Alarms));
 
     [Fact]
     public void A_failed_search_for_pending_changes_is_a_problem()

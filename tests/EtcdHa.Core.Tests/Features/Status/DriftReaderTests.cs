@@ -48,7 +48,10 @@ public sealed class DriftReaderTests
             CertificatesSection.OnHosts(facts).Select(c => c.Name));
         Assert.All(host.CertificateFiles, file => Assert.Empty(file.Findings));
         Wording.Mentions(Html(facts), "CN=infra0", "issued by CN=etcd-ca", "active (running)");
-        foreach (string path in (string[])[cluster.Topology.DataDirectory, MemberSteps.ManifestPath, Pki + "etcd/ca.key", "/etc/kubernetes/kubelet-etcd.yaml", DropIn])
+        foreach (string path in (string[])
+        [
+            cluster.Topology.DataDirectory, MemberSteps.ManifestPath, Pki + "etcd/ca.key", "/etc/kubernetes/kubelet-etcd.yaml", DropIn,
+        ])
         {
             Assert.Contains(host.FileChecks, f => f.Path == path);
         }
@@ -72,7 +75,8 @@ public sealed class DriftReaderTests
         string seen = StatusReport.For(EtcdStatusFormat.Json, [ClusterStatus.Of(facts)]).Text + Html(facts)
             + string.Concat(cluster.Host.Traffic.Skip(built).Select(t => Encoding.UTF8.GetString(t.Result!.Output.Span)));
         Assert.Equal(5, keys.Length);
-        Assert.All(keys, key => Assert.All(KeyMaterial.Of(File.ReadAllText(key)), secret => Assert.DoesNotContain(secret, seen, StringComparison.OrdinalIgnoreCase)));
+        Assert.All(keys, key => Assert.All(
+            KeyMaterial.Of(File.ReadAllText(key)), secret => Assert.DoesNotContain(secret, seen, StringComparison.OrdinalIgnoreCase)));
     }
 
     [Fact]
@@ -82,7 +86,9 @@ public sealed class DriftReaderTests
         InstallCrictl(cluster.Host);
         string manifest = EtcdManifest.Write(cluster.Topology, cluster.Member);
         cluster.Host.Write(
-            MemberSteps.ManifestPath, manifest.Replace(EtcdImage.For(cluster.Topology), "registry.example/etcd:1", StringComparison.Ordinal), "600");
+            MemberSteps.ManifestPath,
+            manifest.Replace(EtcdImage.For(cluster.Topology), "registry.example/etcd:1", StringComparison.Ordinal),
+            "600");
         cluster.Host.Write(DropIn, "[Service]\n", "600");
         cluster.Host.Unit(active: "failed", sub: "failed");
 
@@ -137,7 +143,9 @@ public sealed class DriftReaderTests
         return cluster;
     }
 
-    private static void InstallCrictl(TestHost host) => host.Install("crictl", $"case $* in *images*) echo sha256:{new string('e', 64)} ;; version) printf 'RuntimeVersion:  2.0.5\\n' ;; esac");
+    private static void InstallCrictl(TestHost host)
+        => host.Install(
+            "crictl", $"case $* in *images*) echo sha256:{new string('e', 64)} ;; version) printf 'RuntimeVersion:  2.0.5\\n' ;; esac");
 
     private static string Html(ClusterFacts facts) => ReportHtml.Write(ClusterStatus.Of(facts), "ada on ws1", "1.2.3");
 

@@ -59,7 +59,8 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void Every_state_has_a_symbol_and_text_in_addition_to_its_color()
     {
-        XElement[] states = [.. Body(DetailedFacts.Filled("text")).Descendants().Where(e => ((string?)e.Attribute("class"))?.Split(' ') is { } c && (c.Contains("state") || c.Contains("tile")))];
+        XElement[] states = [.. Body(DetailedFacts.Filled("text")).Descendants()
+            .Where(e => ((string?)e.Attribute("class"))?.Split(' ') is { } c && (c.Contains("state") || c.Contains("tile")))];
 
         Assert.NotEmpty(states);
         Assert.All(states, state => Assert.Matches("[✓✗!·] [A-Za-z0-9]", state.Value));
@@ -99,7 +100,10 @@ public sealed partial class ReportHtmlTests
     public void One_CA_on_all_hosts_is_one_row()
     {
         XElement section = Section(DetailedFacts.Healthy(), "certificates");
-        Assert.Single(section.Descendants("tr"), row => row.Value.Contains("CN=etcd-ca", StringComparison.Ordinal) && row.Value.Contains("on infra0, infra1, infra2", StringComparison.Ordinal));
+        Assert.Single(
+            section.Descendants("tr"),
+            row => row.Value.Contains("CN=etcd-ca", StringComparison.Ordinal)
+                && row.Value.Contains("on infra0, infra1, infra2", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -123,7 +127,8 @@ public sealed partial class ReportHtmlTests
     [Fact]
     public void The_report_lists_the_findings_of_the_diagnosis_with_their_commands()
     {
-        string summary = Section(DetailedFacts.Healthy(new([ModelHost.Healthy, ModelHost.Healthy, new(Role.Voter, Data.Empty, Pod.Exited)])), "summary").Value;
+        string summary = Section(
+            DetailedFacts.Healthy(new([ModelHost.Healthy, ModelHost.Healthy, new(Role.Voter, Data.Empty, Pod.Exited)])), "summary").Value;
 
         Wording.Mentions(summary, "Unhealthy", "2 of 3 members healthy", "Repair-EtcdMember");
     }
@@ -161,8 +166,10 @@ public sealed partial class ReportHtmlTests
 
         string html = Html(facts);
 
-        Wording.Mentions(html, "http://(redacted)@proxy.example:3128/x", "infra1: discovery-password=(redacted)", "HTTPS_PROXY", "infra1: OWN");
-        Assert.DoesNotContain("hunter2", html + StatusReport.For(EtcdStatusFormat.Json, [ClusterStatus.Of(facts)]).Text, StringComparison.Ordinal);
+        Wording.Mentions(
+            html, "http://(redacted)@proxy.example:3128/x", "infra1: discovery-password=(redacted)", "HTTPS_PROXY", "infra1: OWN");
+        Assert.DoesNotContain(
+            "hunter2", html + StatusReport.For(EtcdStatusFormat.Json, [ClusterStatus.Of(facts)]).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -193,11 +200,13 @@ public sealed partial class ReportHtmlTests
 
     private static XElement Body(XDocument page) => page.Root!.Element("body")!;
 
-    private static XElement Section(ClusterFacts report, string id) => Body(report).Elements("section").Single(s => (string?)s.Attribute("id") == id);
+    private static XElement Section(ClusterFacts report, string id)
+        => Body(report).Elements("section").Single(s => (string?)s.Attribute("id") == id);
 
     // Elements and attributes without their text.
     private static string Shape(XDocument page) => string.Join('\n', page.Descendants()
-        .Select(e => $"{e.Ancestors().Count()} {e.Name} {string.Join(' ', e.Attributes().Where(a => a.Name != "content").Select(a => a))}"));
+        .Select(
+            e => $"{e.Ancestors().Count()} {e.Name} {string.Join(' ', e.Attributes().Where(a => a.Name != "content").Select(a => a))}"));
 
     [GeneratedRegex("\\s+")]
     private static partial Regex Spaces();

@@ -61,7 +61,8 @@ public sealed class MemberRemoverTests
 
         await RemoveAsync(host);
 
-        Assert.StartsWith("kubeadmcfg.yaml.20", Path.GetFileName(Assert.Single(Directory.GetFiles(host.HomeOfUser))), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "kubeadmcfg.yaml.20", Path.GetFileName(Assert.Single(Directory.GetFiles(host.HomeOfUser))), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -74,7 +75,10 @@ public sealed class MemberRemoverTests
         await RemoveAsync(host);
 
         Assert.Equal("apiserver", host.Read("/etc/kubernetes/pki/apiserver.crt"));
-        Assert.Equal(["/apiserver.crt", "/etcd/extra"], Directory.GetFiles(host["/etc/kubernetes/pki"], "*", SearchOption.AllDirectories).Select(f => f[host["/etc/kubernetes/pki"].Length..]).Order());
+        Assert.Equal(
+            ["/apiserver.crt", "/etcd/extra"],
+            Directory.GetFiles(host["/etc/kubernetes/pki"], "*", SearchOption.AllDirectories)
+                .Select(f => f[host["/etc/kubernetes/pki"].Length..]).Order());
     }
 
     [Fact]
@@ -145,7 +149,8 @@ public sealed class MemberRemoverTests
         await using TestHost host = await BuiltAsync();
         using HostProcess holder = await host.LockAsync(_topology.DataDirectory + "/member/snap/db");
 
-        Assert.Equal("EtcdStopTimeout", (await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)))).ErrorId);
+        Assert.Equal(
+            "EtcdStopTimeout", (await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)))).ErrorId);
     }
 
     [Fact]

@@ -65,7 +65,8 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         Write(staging.CertificatePath(Topology.Members[0], KubeadmCertificates.HealthcheckClientName), certificate);
         Write(staging.KeyPath(Topology.Members[0], KubeadmCertificates.HealthcheckClientName), key);
         var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
-        _health = new EtcdClusterClient(new HealthProbe(new EtcdHealthClient(), null, targets), null!, staging.Path, TimeSpan.FromSeconds(20));
+        _health = new EtcdClusterClient(
+            new HealthProbe(new EtcdHealthClient(), null, targets), null!, staging.Path, TimeSpan.FromSeconds(20));
     }
 
     public async ValueTask DisposeAsync()
@@ -87,7 +88,8 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     {
         _isAnswerLost = isAnswerLost;
         await SetAsync(Target);
-        Assert.All(await Health.CheckAsync(Topology, Token), row => Assert.Equal(("3.5.0", "3.5.0"), (row.DowngradeTarget, row.StorageVersion)));
+        Assert.All(
+            await Health.CheckAsync(Topology, Token), row => Assert.Equal(("3.5.0", "3.5.0"), (row.DowngradeTarget, row.StorageVersion)));
 
         await SetAsync(Target);
         Assert.Equal([(Enable, "3.5")], _sent);

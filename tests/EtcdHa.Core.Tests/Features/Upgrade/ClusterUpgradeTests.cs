@@ -41,8 +41,12 @@ public sealed class ClusterUpgradeTests
     public void Fault64_The_previous_minor_version_is_refused_once_no_member_runs_it()
     {
         EtcdTopology desired = UpgradePath.Desired(Topology, "3.4.23", null);
-        Assert.Equal(EtcdCheckSeverity.Error, Row(new(View("3.5.32", "3.5.32", "3.5.32"), desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
-        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(View("3.4.23", "3.5.32", "3.5.32"), desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
+        Assert.Equal(
+            EtcdCheckSeverity.Error,
+            Row(new(View("3.5.32", "3.5.32", "3.5.32"), desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
+        Assert.Equal(
+            EtcdCheckSeverity.Passed,
+            Row(new(View("3.4.23", "3.5.32", "3.5.32"), desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
     }
 
     [Theory]
@@ -52,10 +56,14 @@ public sealed class ClusterUpgradeTests
     [InlineData("3.6.14", "3.5.16", true, "3.5.16")] // 3.5.16 is too old for a later upgrade to 3.6.
     [InlineData("3.6.14", "3.4.23", true, "-Downgrade")]
     [InlineData("3.5.33", "3.4.23", true, "snapshot")]
-    public void Fault64_A_downgrade_needs_the_Downgrade_switch_and_etcd_3_6_and_goes_back_one_minor_version(string now, string desired, bool mayDowngrade, string? remedy)
+    public void Fault64_A_downgrade_needs_the_Downgrade_switch_and_etcd_3_6_and_goes_back_one_minor_version(
+        string now, string desired, bool mayDowngrade, string? remedy)
     {
         EtcdTopology topology = Topology with { ImageTag = now + "-0" };
-        var update = new ClusterUpgrade(View(topology, now, now, now), UpgradePath.Desired(topology, desired, null), "/staging") { MayDowngrade = mayDowngrade };
+        var update = new ClusterUpgrade(View(topology, now, now, now), UpgradePath.Desired(topology, desired, null), "/staging")
+        {
+            MayDowngrade = mayDowngrade,
+        };
 
         UpgradeCheck path = Row(update, UpgradeCheckKind.UpgradePath);
         Assert.Equal(remedy is null ? EtcdCheckSeverity.Passed : EtcdCheckSeverity.Error, path.Severity);
@@ -71,7 +79,10 @@ public sealed class ClusterUpgradeTests
         ClusterView view = View(now, "3.5.33", "3.6.14", "3.6.14");
         EtcdQuorumMember[] members =
         [
-            .. view.Quorum.Members.Select(m => m.Health!.Version == "3.5.33" ? m : m with { Health = m.Health with { StorageVersion = "3.5.0", DowngradeTarget = "3.5.0" } }),
+            .. view.Quorum.Members.Select(
+                m => m.Health!.Version == "3.5.33"
+                    ? m
+                    : m with { Health = m.Health with { StorageVersion = "3.5.0", DowngradeTarget = "3.5.0" } }),
         ];
         view = view with { Quorum = view.Quorum with { Members = members } };
 
@@ -160,8 +171,12 @@ public sealed class ClusterUpgradeTests
     public void An_upgrade_that_was_interrupted_while_the_new_etcd_was_down_can_be_rolled_back(string tag)
     {
         ClusterView view = View(Topology with { KubernetesVersion = "v1.30.14", ImageTag = tag }, "3.5.32", "3.4.23", "3.4.23");
-        EtcdQuorumMember down = view.Quorum.Members[0] with { ServingState = EtcdServingState.NotServing, Reason = "connection refused", Health = null };
-        view = view with { Quorum = view.Quorum with { Members = [down, .. view.Quorum.Members.Skip(1)], Problems = ["infra0: connection refused"] } };
+        EtcdQuorumMember down =
+            view.Quorum.Members[0] with { ServingState = EtcdServingState.NotServing, Reason = "connection refused", Health = null };
+        view = view with
+        {
+            Quorum = view.Quorum with { Members = [down, .. view.Quorum.Members.Skip(1)], Problems = ["infra0: connection refused"] },
+        };
 
         EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.RollbackTarget(view, false));
         Assert.Equal("3.4.23-0", before.ImageTag);
@@ -183,7 +198,10 @@ public sealed class ClusterUpgradeTests
 
         view = view with
         {
-            Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Select(m => m with { Health = m.Health! with { StorageVersion = "3.5.0" } })] },
+            Quorum = view.Quorum with
+            {
+                Members = [.. view.Quorum.Members.Select(m => m with { Health = m.Health! with { StorageVersion = "3.5.0" } })],
+            },
         };
         Assert.Equal(EtcdCheckSeverity.Passed, Row(new(view, desired, "/staging"), UpgradeCheckKind.UpgradePath).Severity);
     }
@@ -214,7 +232,10 @@ public sealed class ClusterUpgradeTests
         Hosts = topology.Members.Zip(versions).ToDictionary(
             m => m.First.Name,
             m => new HostEtcd(
-                [], [], IsKubeletRunning: true, EtcdManifest.Write(topology with { KubernetesVersion = "v1.30.14", ImageTag = m.Second + "-0" }, m.First),
+                [],
+                [],
+                IsKubeletRunning: true,
+                EtcdManifest.Write(topology with { KubernetesVersion = "v1.30.14", ImageTag = m.Second + "-0" }, m.First),
                 new DataOwnership(EtcdDataOwner.ThisMember, ""))),
     };
 }

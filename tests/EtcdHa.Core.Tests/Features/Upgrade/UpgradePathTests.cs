@@ -19,7 +19,8 @@ public sealed class UpgradePathTests
     [InlineData("v1.30.14", "3.4.23-0", null, "v1.33.13", "v1.30.14 3.5.24-0", "v1.33.13 3.5.24-0")]
     [InlineData("v1.33.13", "3.5.24-0", null, "v1.37.1", "v1.33.13 3.5.32-0", "v1.33.13 3.6.11-0", "v1.37.1 3.6.11-0", "v1.37.1 3.7.0-0")]
     [InlineData("v1.36.3", "3.6.8-0", null, "v1.36.5", "v1.36.3 3.6.8-0", "v1.36.5 3.6.8-0")]
-    public void The_path_upgrades_one_minor_version_at_a_time_and_changes_the_manifest_in_a_separate_hop(string kubernetes, string tag, string? etcd, string? then, params string[] path)
+    public void The_path_upgrades_one_minor_version_at_a_time_and_changes_the_manifest_in_a_separate_hop(
+        string kubernetes, string tag, string? etcd, string? then, params string[] path)
     {
         EtcdTopology now = Topology(kubernetes, tag);
         IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, etcd, then), EtcdImage.VersionOf(tag)!);
@@ -32,7 +33,8 @@ public sealed class UpgradePathTests
     public void The_path_does_not_downgrade_members_that_already_run_a_later_version()
     {
         EtcdTopology now = Topology("v1.34.10", "3.6.14-0");
-        IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, "3.7.1", null), new(3, 5, 33), new(3, 6, 14), new(3, 6, 14));
+        IReadOnlyList<EtcdTopology> links =
+            UpgradePath.Hops(now, UpgradePath.Desired(now, "3.7.1", null), new(3, 5, 33), new(3, 6, 14), new(3, 6, 14));
 
         Assert.Equal(["3.6.14-0", "3.7.1-0"], links.Select(l => l.ImageTag));
     }
@@ -44,14 +46,16 @@ public sealed class UpgradePathTests
     public void A_downgrade_path_is_the_same_wherever_it_was_interrupted(string first)
     {
         EtcdTopology now = Topology("v1.36.3", "3.6.14-0");
-        IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, "3.5.33", "v1.35.7"), Version.Parse(first), new(3, 6, 14));
+        IReadOnlyList<EtcdTopology> links =
+            UpgradePath.Hops(now, UpgradePath.Desired(now, "3.5.33", "v1.35.7"), Version.Parse(first), new(3, 6, 14));
 
         Assert.Equal(["v1.35.7 3.5.33-0"], links.Select(l => $"{l.KubernetesVersion} {l.ImageTag}"));
     }
 
     [Fact]
     public void A_custom_registry_keeps_its_tag_format()
-        => Assert.Equal("3.5.24", UpgradePath.Desired(Topology("v1.33.13", "3.5.16") with { ImageRepository = "mirror" }, "3.5.24", null).ImageTag);
+        => Assert.Equal(
+            "3.5.24", UpgradePath.Desired(Topology("v1.33.13", "3.5.16") with { ImageRepository = "mirror" }, "3.5.24", null).ImageTag);
 
     // etcd 3.6 knows both names, and exits if both are set.
     [Fact]
@@ -93,7 +97,8 @@ public sealed class UpgradePathTests
         };
         EtcdTopology desired = UpgradePath.Desired(now, "3.7.0", null);
 
-        Assert.Equal(new EtcdNameValue("feature-gates", "InitialCorruptCheck=true,StopGRPCServiceOnDefrag=true"), Assert.Single(desired.ExtraArgs));
+        Assert.Equal(
+            new EtcdNameValue("feature-gates", "InitialCorruptCheck=true,StopGRPCServiceOnDefrag=true"), Assert.Single(desired.ExtraArgs));
         Assert.Equal(
             new EtcdNameValue("feature-gates", "InitialCorruptCheck=true,StopGRPCServiceOnDefrag=true,CompactHashCheck=true"),
             Assert.Single(desired.Members[0].ExtraArgs));

@@ -16,7 +16,9 @@ public sealed class BackupScriptTests
     private const string Uid = "00000000-0000-0000-0000-00000000000a";
 
     public static MatrixTheoryData<int, string, bool> Histories { get; } = new(
-        [0, 10, 90], ["", "20 true false", "90 true false", "5 false false", "90 false false", "8 true true", "8 false true"], [true, false]);
+        [0, 10, 90],
+        ["", "20 true false", "90 true false", "5 false false", "90 false false", "8 true true", "8 false true"],
+        [true, false]);
 
     // The interval is 6 hours, so a record is recent for 7.5 hours.
     [Theory]
@@ -27,7 +29,8 @@ public sealed class BackupScriptTests
     [InlineData(2, null, 0, true)] // The leader's backup failed.
     [InlineData(0, 2, Hour, true)] // There is no leader.
     [InlineData(1, 1, Hour, true)]
-    public async Task A_follower_takes_a_backup_unless_the_current_leader_recorded_a_recent_one(int leader, int? recordedBy, int age, bool expected)
+    public async Task A_follower_takes_a_backup_unless_the_current_leader_recorded_a_recent_one(
+        int leader, int? recordedBy, int age, bool expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
 
@@ -90,8 +93,11 @@ public sealed class BackupScriptTests
 
         Assert.Equal(0, await RunAsync(host, leader, "", new() { KeepLast = 1 }));
 
-        IReadOnlyList<ScheduledBackup> backups = await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
-        Assert.Equal([(5, false), (oldRevision, false), (50, true)], backups.OrderBy(b => (b.Time, b.Revision)).Select(b => ((int)b.Revision, b.IsAfterDataLoss)));
+        IReadOnlyList<ScheduledBackup> backups =
+            await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
+        Assert.Equal(
+            [(5, false), (oldRevision, false), (50, true)],
+            backups.OrderBy(b => (b.Time, b.Revision)).Select(b => ((int)b.Revision, b.IsAfterDataLoss)));
         Assert.Contains("lost data", host.Read(BackupScript.StatusPath), StringComparison.Ordinal);
         Assert.Equal($"{Uid} 10\n", host.Read($"{ClusterRecord.Folder}/c"));
     }
@@ -109,9 +115,11 @@ public sealed class BackupScriptTests
 
         Assert.Equal(0, await RunAsync(host, leader, "", new() { KeepLast = 1 }));
 
-        IReadOnlyList<ScheduledBackup> backups = await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
+        IReadOnlyList<ScheduledBackup> backups =
+            await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
         Assert.Equal(2, backups.Count);
-        Assert.Equal((Uid, leader != 0, false), backups.Where(b => b.Revision == 50).Select(b => (b.Uid, b.HasLeader, b.IsAfterDataLoss)).Single());
+        Assert.Equal(
+            (Uid, leader != 0, false), backups.Where(b => b.Revision == 50).Select(b => (b.Uid, b.HasLeader, b.IsAfterDataLoss)).Single());
         Assert.Equal($"{Uid} {recorded}\n", host.Read($"{ClusterRecord.Folder}/c"));
     }
 
@@ -144,7 +152,8 @@ public sealed class BackupScriptTests
     [Theory]
     [InlineData(Uid, true)]
     [InlineData("00000000-0000-0000-0000-00000000000b", false)]
-    public async Task After_a_manual_restore_the_UID_key_is_accepted_only_if_the_host_has_a_record_of_that_cluster(string recorded, bool expected)
+    public async Task After_a_manual_restore_the_UID_key_is_accepted_only_if_the_host_has_a_record_of_that_cluster(
+        string recorded, bool expected)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write($"{ClusterRecord.Folder}/b", $"{recorded} 10\n");
@@ -187,7 +196,8 @@ public sealed class BackupScriptTests
 
         Assert.Equal(0, await RunAsync(host, leader: 1, ""));
 
-        IReadOnlyList<ScheduledBackup> backups = await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
+        IReadOnlyList<ScheduledBackup> backups =
+            await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
         DataLoss? loss = history.LossOf("c", new Dictionary<EtcdMember, UidKey> { [member] = new(hasKey ? Uid : null, 50) });
         Assert.Equal(loss is not null, backups.Single(backup => backup.Revision == 50).IsAfterDataLoss);
     }
@@ -215,7 +225,9 @@ public sealed class BackupScriptTests
 
         // The script takes etcdctl from the file system of the etcd process that has the database open.
         using HostProcess etcd = host.Start(
-            "/bin/sh", "-c", "mount --bind /run/image /usr/local/bin && exec /run/etcd -c 'read -r line; :' 9< /var/lib/etcd/member/snap/db");
+            "/bin/sh",
+            "-c",
+            "mount --bind /run/image /usr/local/bin && exec /run/etcd -c 'read -r line; :' 9< /var/lib/etcd/member/snap/db");
         await HangGuard.UntilAsync(() => etcd.Name == "etcd");
         return (await host.Session.RunAsync(
             "take a backup", $"/bin/sh {BackupUnits.ScriptPath}\n", HangGuard.Limit, TestContext.Current.CancellationToken)).ExitCode;

@@ -51,19 +51,26 @@ public sealed class DataDirectoryStateTests
         Directory.CreateDirectory(host["/var/lib/a place/etcd/member"]);
         host.Write("/var/lib/fast disk/0000000000000000-0000000000000000.wal", "");
         File.WriteAllBytes(host["/var/lib/fast disk/0000000000000000-0000000000000000.wal"], WalBytes.Head);
-        EtcdTopology topology = Samples.Guide() with { DataDirectory = "/var/lib/a place/etcd", ExtraArgs = [new("wal-dir", "/var/lib/slow disk")] };
-        Assert.Equal(WalBytes.Ids, (await ObserveAsync(host, topology, new("infra0", "10.0.0.6") { ExtraArgs = [new("wal-dir", "/var/lib/fast disk")] })).Metadata);
+        EtcdTopology topology =
+            Samples.Guide() with { DataDirectory = "/var/lib/a place/etcd", ExtraArgs = [new("wal-dir", "/var/lib/slow disk")] };
+        Assert.Equal(
+            WalBytes.Ids,
+            (await ObserveAsync(
+                host, topology, new("infra0", "10.0.0.6") { ExtraArgs = [new("wal-dir", "/var/lib/fast disk")] })).Metadata);
     }
 
     [Theory]
     [InlineData("")]
     [InlineData("data|something\n")]
     public void A_malformed_response_is_refused(string answer)
-        => Assert.Equal("HostResponseInvalid", Assert.Throws<EtcdHostException>(() => DataDirectoryState.Read(new("h", answer), Samples.Guide())).ErrorId);
+        => Assert.Equal(
+            "HostResponseInvalid",
+            Assert.Throws<EtcdHostException>(() => DataDirectoryState.Read(new("h", answer), Samples.Guide())).ErrorId);
 
     [Fact]
     public void WAL_output_that_is_not_hexadecimal_gives_no_metadata()
-        => Assert.Equal(new("/var/lib/etcd", true, true, null, null), DataDirectoryState.Read(new("h", "wal|***\ndata|member\n"), Samples.Guide()));
+        => Assert.Equal(
+            new("/var/lib/etcd", true, true, null, null), DataDirectoryState.Read(new("h", "wal|***\ndata|member\n"), Samples.Guide()));
 
     private static readonly DateTimeOffset Written = new(2026, 11, 23, 5, 19, 51, TimeSpan.Zero);
 
@@ -76,5 +83,7 @@ public sealed class DataDirectoryStateTests
     }
 
     private static Task<DataDirectoryState> ObserveAsync(TestHost host, EtcdTopology? topology = null, EtcdMember? member = null)
-        => host.Session.QueryAsync(DataDirectoryState.Query(topology ?? Samples.Guide(), member ?? Samples.Guide().Members[0]), TestContext.Current.CancellationToken);
+        => host.Session.QueryAsync(
+            DataDirectoryState.Query(topology ?? Samples.Guide(), member ?? Samples.Guide().Members[0]),
+            TestContext.Current.CancellationToken);
 }

@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Tests.Host.DataDirectory;
 public sealed class DataOwnershipTests
 {
     private static readonly EtcdTopology Cluster = Samples.Guide() with { InitialClusterToken = WalBytes.Token };
-    private static readonly DataDirectoryState Found = new("/var/lib/etcd", true, true, WalBytes.Ids, new DateTimeOffset(2026, 11, 23, 5, 19, 51, TimeSpan.Zero));
+    private static readonly DataDirectoryState Found =
+        new("/var/lib/etcd", true, true, WalBytes.Ids, new DateTimeOffset(2026, 11, 23, 5, 19, 51, TimeSpan.Zero));
 
     [Fact]
     public void A_directory_without_member_data_has_no_owner()

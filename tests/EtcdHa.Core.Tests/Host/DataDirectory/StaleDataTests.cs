@@ -44,7 +44,10 @@ public sealed class StaleDataTests
         Wording.Mentions(move.Reason, "8d971f096edb4c69");
         Assert.Empty(Directory.GetFileSystemEntries(host[Data]));
         string aside = Assert.Single(Directory.GetDirectories(host["/var/lib/"], Path.GetFileName(Data) + ".20*"));
-        Assert.Equal(WalBytes.Head, await File.ReadAllBytesAsync(aside + "/member/wal/0000000000000000-0000000000000000.wal", TestContext.Current.CancellationToken));
+        Assert.Equal(
+            WalBytes.Head,
+            await File.ReadAllBytesAsync(
+                aside + "/member/wal/0000000000000000-0000000000000000.wal", TestContext.Current.CancellationToken));
         Assert.True(File.Exists(host[MemberSteps.ManifestPath]));
         Assert.Equal(EtcdChange.Unchanged, (await InstallAsync(host, Another, EtcdStaleData.MoveAside)).Status);
     }
@@ -67,11 +70,17 @@ public sealed class StaleDataTests
     public async Task Data_of_another_cluster_or_without_a_readable_log_cannot_be_adopted()
     {
         await using TestHost host = await WithDataAsync();
-        Assert.Equal("DataDirectoryNotAdoptable", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Another, EtcdStaleData.Adopt))).ErrorId);
+        Assert.Equal(
+            "DataDirectoryNotAdoptable",
+            (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Another, EtcdStaleData.Adopt))).ErrorId);
 
         host.Write(Data + "/member/wal/0000000000000000-0000000000000000.wal", "damaged");
-        Assert.Equal("DataDirectoryNotAdoptable", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Own, EtcdStaleData.Adopt))).ErrorId);
-        Assert.Equal("DataDirectoryStale", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Own, EtcdStaleData.Refuse))).ErrorId);
+        Assert.Equal(
+            "DataDirectoryNotAdoptable",
+            (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Own, EtcdStaleData.Adopt))).ErrorId);
+        Assert.Equal(
+            "DataDirectoryStale",
+            (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Own, EtcdStaleData.Refuse))).ErrorId);
     }
 
     [Fact]
@@ -98,15 +107,17 @@ public sealed class StaleDataTests
         Assert.True(Directory.Exists(host[Data + "/member"]));
     }
 
-    private static Task<EtcdStaticPod> InstallAsync(TestHost host, EtcdTopology topology, EtcdStaleData how) => StaticPodInstaller.InstallAsync(
-        host.Session, TestHost.FirstMember(topology) with { Settings = new() { StaleData = how } }, null, EtcdManifestGenerator.Native,
-        new StepTools(OperationLog.Silent), TestContext.Current.CancellationToken);
+    private static Task<EtcdStaticPod> InstallAsync(TestHost host, EtcdTopology topology, EtcdStaleData how)
+        => StaticPodInstaller.InstallAsync(
+            host.Session, TestHost.FirstMember(topology) with { Settings = new() { StaleData = how } }, null, EtcdManifestGenerator.Native,
+            new StepTools(OperationLog.Silent), TestContext.Current.CancellationToken);
 
     private static async Task<TestHost> WithDataAsync()
     {
         TestHost host = await TestHost.CreateAsync();
         host.Write(Data + "/member/wal/0000000000000000-0000000000000000.wal", "");
-        await File.WriteAllBytesAsync(host[Data + "/member/wal/0000000000000000-0000000000000000.wal"], WalBytes.Head, TestContext.Current.CancellationToken);
+        await File.WriteAllBytesAsync(
+            host[Data + "/member/wal/0000000000000000-0000000000000000.wal"], WalBytes.Head, TestContext.Current.CancellationToken);
         TestHost.Run("chmod", "700", host[Data]);
         return host;
     }

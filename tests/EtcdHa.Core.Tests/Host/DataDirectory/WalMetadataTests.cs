@@ -20,7 +20,8 @@ public sealed class WalMetadataTests
         {
             WalMetadata? read = WalMetadata.Read(WalOf(cluster.DataDirectory(row.Index)));
             Assert.Equal(
-                (row.Item.MemberId, row.Item.ClusterId), (read?.MemberId.ToString("x", CultureInfo.InvariantCulture), read?.ClusterId.ToString("x", CultureInfo.InvariantCulture)));
+                (row.Item.MemberId, row.Item.ClusterId),
+                (read?.MemberId.ToString("x", CultureInfo.InvariantCulture), read?.ClusterId.ToString("x", CultureInfo.InvariantCulture)));
         });
     }
 
@@ -67,7 +68,10 @@ public sealed class WalMetadataTests
     private static byte[] WalOf(string dataDirectory)
     {
         using FileStream file = File.Open(
-            Directory.GetFiles(Path.Join(dataDirectory, "member/wal"), "*.wal").Single(), FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+            Directory.GetFiles(Path.Join(dataDirectory, "member/wal"), "*.wal").Single(),
+            FileMode.Open,
+            FileAccess.Read,
+            FileShare.ReadWrite);
         byte[] head = new byte[WalMetadata.HeadLength];
         file.ReadExactly(head);
         return head;

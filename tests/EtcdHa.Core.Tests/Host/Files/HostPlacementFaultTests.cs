@@ -26,7 +26,8 @@ public sealed class HostPlacementFaultTests
         foreach (int cut in ProtocolCuts.Of(sent))
         {
             host.BreakInputAt = cut;
-            await Assert.ThrowsAnyAsync<EtcdHaException>(() => host.Session.PlaceAsync(changes, state, TestContext.Current.CancellationToken));
+            await Assert.ThrowsAnyAsync<EtcdHaException>(
+                () => host.Session.PlaceAsync(changes, state, TestContext.Current.CancellationToken));
             Assert.Equal(("old certificate", "old key"), (host.Read(Certificate.Path), host.Read(Key.Path)));
             Assert.Empty(host.StagingDirectories);
         }
@@ -48,7 +49,10 @@ public sealed class HostPlacementFaultTests
 
         // sshd closes both pipes when the connection drops. The delay makes the script write its error after that.
         host.Install("sha256sum", "sleep 0.5; echo wrong");
-        host.Install("sudo", File.ReadAllText(Path.Combine(host.Root, "bin/sudo")).Replace("exec env", "env", StringComparison.Ordinal).TrimEnd() + " 2>&1 | head -n 2");
+        host.Install(
+            "sudo",
+            File.ReadAllText(Path.Combine(host.Root, "bin/sudo")).Replace("exec env", "env", StringComparison.Ordinal).TrimEnd()
+                + " 2>&1 | head -n 2");
 
         await Assert.ThrowsAnyAsync<EtcdHaException>(() => host.Session.PlaceAsync(changes, state, TestContext.Current.CancellationToken));
         await HangGuard.UntilAsync(() => host.StagingDirectories.Length == 0);
@@ -73,15 +77,18 @@ public sealed class HostPlacementFaultTests
     {
         await using TestHost host = await WithOldFilesAsync();
         host.Around(
-            "mount -t tmpfs -o size=16k tmpfs /etc/kubernetes; mkdir /etc/kubernetes/pki; printf 'old key' > /etc/kubernetes/pki/server.key",
+            "mount -t tmpfs -o size=16k tmpfs /etc/kubernetes; mkdir /etc/kubernetes/pki; "
+                + "printf 'old key' > /etc/kubernetes/pki/server.key",
             $"ls -A /etc/kubernetes/pki > {host.Root}/listing; cp /etc/kubernetes/pki/server.key {host.Root}/key");
 
-        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(Key with { Content = new byte[100_000] }));
+        EtcdHostException error =
+            await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(Key with { Content = new byte[100_000] }));
 
         Assert.Equal("HostDiskFull", error.ErrorId);
         Assert.Contains("base64: write error: No space left on device; ", error.Message, StringComparison.Ordinal);
         Wording.Mentions(error.Message, "; " + Key.Path + " ", " /etc/kubernetes/pki/.etcdha.");
-        Assert.Equal("server.key\n", await File.ReadAllTextAsync(Path.Combine(host.Root, "listing"), TestContext.Current.CancellationToken));
+        Assert.Equal(
+            "server.key\n", await File.ReadAllTextAsync(Path.Combine(host.Root, "listing"), TestContext.Current.CancellationToken));
         Assert.Equal("old key", await File.ReadAllTextAsync(Path.Combine(host.Root, "key"), TestContext.Current.CancellationToken));
     }
 
@@ -120,7 +127,8 @@ public sealed class HostPlacementFaultTests
     public async Task A_file_is_placed_if_its_staging_directory_is_in_the_same_mount()
     {
         await using TestHost host = await WithOldFilesAsync();
-        host.Around("mount -t tmpfs tmpfs /etc/kubernetes; mkdir /etc/kubernetes/pki", $"cp /etc/kubernetes/pki/server.key {host.Root}/key");
+        host.Around(
+            "mount -t tmpfs tmpfs /etc/kubernetes; mkdir /etc/kubernetes/pki", $"cp /etc/kubernetes/pki/server.key {host.Root}/key");
 
         await host.ApplyAsync(Key);
 
@@ -153,18 +161,22 @@ public sealed class HostPlacementFaultTests
     {
         await using TestHost host = await WithOldFilesAsync(shell);
         HostState state = await host.Session.ObserveAsync([Certificate, Key], TestContext.Current.CancellationToken);
-        host.Install("sudo", File.ReadAllText(Path.Combine(host.Root, "bin/sudo")).Replace("exec env", "exec setsid --wait env", StringComparison.Ordinal));
+        host.Install(
+            "sudo",
+            File.ReadAllText(Path.Combine(host.Root, "bin/sudo")).Replace("exec env", "exec setsid --wait env", StringComparison.Ordinal));
         host.Install("mkdir", "/usr/bin/mkdir \"$@\"; case $* in *.etcdha.*) kill -TERM 0; sleep 0.2 ;; esac");
 
         // More signals arrive during the cleanup, because sudo forwards them.
         host.Install("rm", "case $* in *']') ;; *.etcdha.*) kill -TERM 0; kill -HUP 0 ;; esac; exec /usr/bin/rm \"$@\"");
-        await Assert.ThrowsAnyAsync<EtcdHaException>(() => host.Session.PlaceAsync(StepComparer.Compare([Certificate, Key], state), state, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAnyAsync<EtcdHaException>(
+            () => host.Session.PlaceAsync(StepComparer.Compare([Certificate, Key], state), state, TestContext.Current.CancellationToken));
         await HangGuard.UntilAsync(() => host.StagingDirectories.Length == 0);
         Assert.Equal(("old certificate", "old key"), (host.Read(Certificate.Path), host.Read(Key.Path)));
 
         host.Install("mkdir", "exec /usr/bin/mkdir \"$@\"");
         host.Install("mv", "case $* in *.etcdha.*) kill -TERM 0; kill -HUP 0 ;; esac; exec /usr/bin/mv \"$@\"");
-        await Assert.ThrowsAnyAsync<EtcdHaException>(() => host.Session.PlaceAsync(StepComparer.Compare([Certificate, Key], state), state, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAnyAsync<EtcdHaException>(
+            () => host.Session.PlaceAsync(StepComparer.Compare([Certificate, Key], state), state, TestContext.Current.CancellationToken));
         await HangGuard.UntilAsync(() => host.StagingDirectories.Length == 0);
         Assert.Equal(("new certificate\n", "new key\n"), (host.Read(Certificate.Path), host.Read(Key.Path)));
     }

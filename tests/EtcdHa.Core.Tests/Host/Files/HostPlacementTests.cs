@@ -27,7 +27,8 @@ public sealed class HostPlacementTests
         IReadOnlyList<StepChange> changes = await host.ApplyAsync(config, Pki, Certificate, Key);
 
         Assert.All(changes, c => Assert.Equal(EtcdChange.Created, c.Change));
-        Assert.Equal(["config\n", "certificate\n", "key\n"], [host.Read("~/kubeadmcfg.yaml"), host.Read(Certificate.Path), host.Read(Key.Path)]);
+        Assert.Equal(
+            ["config\n", "certificate\n", "key\n"], [host.Read("~/kubeadmcfg.yaml"), host.Read(Certificate.Path), host.Read(Key.Path)]);
         Assert.Equal("1000:1000 644 regular file", host.Stat("~/kubeadmcfg.yaml"));
         Assert.Equal("0:0 644 regular file", host.Stat(Certificate.Path));
         Assert.Equal("0:0 600 regular file", host.Stat(Key.Path));
@@ -113,7 +114,9 @@ public sealed class HostPlacementTests
 
         Assert.Equal("content", host.Read(file.Path));
         Assert.Equal([folder["/var/lib/".Length..], "etcdha"], Directory.GetFileSystemEntries(host["/var/lib/"]).Select(Path.GetFileName));
-        Assert.All(await host.ApplyAsync(new DirectoryStep(folder, 0x1C0, Enforce: true), file), c => Assert.Equal(EtcdChange.Unchanged, c.Change));
+        Assert.All(
+            await host.ApplyAsync(new DirectoryStep(folder, 0x1C0, Enforce: true), file),
+            c => Assert.Equal(EtcdChange.Unchanged, c.Change));
     }
 
     [Fact]
@@ -151,7 +154,9 @@ public sealed class HostPlacementTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => host.ApplyAsync(new FileStep("~/x", "x"u8.ToArray(), HostStep.SshUserOwner, Readable, "~")));
         string reported = (await host.Session.QueryAsync(
-            [new WritablePathCheck().Query(Features.Preflight.HostCheckSamples.Subject())], TestContext.Current.CancellationToken, mayFail: true)).Text;
+            [new WritablePathCheck().Query(Features.Preflight.HostCheckSamples.Subject())],
+            TestContext.Current.CancellationToken,
+            mayFail: true)).Text;
 
         Assert.Contains("ermission denied", error.Message, StringComparison.Ordinal);
         Assert.Contains("ermission denied|~", reported, StringComparison.Ordinal);

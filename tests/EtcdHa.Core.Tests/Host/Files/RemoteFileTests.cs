@@ -43,7 +43,8 @@ public sealed class RemoteFileTests
     public async Task Transfers_survive_a_dropped_connection()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        var connector = new FaultySshConnector(host.Shell) { OnCommand = number => number == 1 ? new() { BreakInputAt = 1_500_000 } : null };
+        var connector =
+            new FaultySshConnector(host.Shell) { OnCommand = number => number == 1 ? new() { BreakInputAt = 1_500_000 } : null };
         await using HostSession session = await HostSession.OpenAsync(connector, TestHost.Target, null, Token);
         await UploadAsync(host, session, Sha256);
         RemoteFile file = await RemoteFile.OpenAsync(session, Remote, Token);

@@ -25,9 +25,20 @@ public sealed class ImagePullerTests : IDisposable
 
     public static TheoryData<string, string, string, string> Tools => new()
     {
-        { "crictl", "containerd/containerd.sock", "--runtime-endpoint unix:///var/run/containerd/containerd.sock --image-endpoint unix:///var/run/containerd/containerd.sock images -q --no-trunc IMAGE",
-            "--runtime-endpoint unix:///var/run/containerd/containerd.sock --image-endpoint unix:///var/run/containerd/containerd.sock pull IMAGE" },
-        { "ctr", "containerd/containerd.sock", "-a /var/run/containerd/containerd.sock -n k8s.io images ls name==IMAGE", "-a /var/run/containerd/containerd.sock -n k8s.io images pull IMAGE" },
+        {
+            "crictl",
+            "containerd/containerd.sock",
+            "--runtime-endpoint unix:///var/run/containerd/containerd.sock "
+                + "--image-endpoint unix:///var/run/containerd/containerd.sock images -q --no-trunc IMAGE",
+            "--runtime-endpoint unix:///var/run/containerd/containerd.sock "
+                + "--image-endpoint unix:///var/run/containerd/containerd.sock pull IMAGE",
+        },
+        {
+            "ctr",
+            "containerd/containerd.sock",
+            "-a /var/run/containerd/containerd.sock -n k8s.io images ls name==IMAGE",
+            "-a /var/run/containerd/containerd.sock -n k8s.io images pull IMAGE",
+        },
         { "podman", "crio/crio.sock", "image inspect --format {{.Digest}} IMAGE", "pull IMAGE" },
         { "docker", "cri-dockerd.sock", "image inspect --format {{range .RepoDigests}}{{.}} {{end}}{{.Id}} IMAGE", "pull IMAGE" },
     };
@@ -53,8 +64,10 @@ public sealed class ImagePullerTests : IDisposable
 
         Assert.Equal((EtcdChange.Created, tool, Image, Id), (first.Status, first.Tool, first.Image, first.Digest));
         Assert.Equal((EtcdChange.Unchanged, tool, Image, Id), (second.Status, second.Tool, second.Image, second.Digest));
-        string[] calls = [.. Calls(host).Where(c => c.StartsWith(tool, StringComparison.Ordinal) && !c.StartsWith(tool + " info", StringComparison.Ordinal))];
-        Assert.Equal(new[] { facts, pull, facts, facts }.Select(c => $"{tool} {c.Replace("IMAGE", Image, StringComparison.Ordinal)}"), calls);
+        string[] calls = [.. Calls(host)
+            .Where(c => c.StartsWith(tool, StringComparison.Ordinal) && !c.StartsWith(tool + " info", StringComparison.Ordinal))];
+        Assert.Equal(
+            new[] { facts, pull, facts, facts }.Select(c => $"{tool} {c.Replace("IMAGE", Image, StringComparison.Ordinal)}"), calls);
         Wording.Approve(_warnings);
     }
 
@@ -65,16 +78,20 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("crio/crio.sock", "ctr podman docker", "podman", false)]
     [InlineData("cri-dockerd.sock", "crictl docker", "docker", false)]
     [InlineData("", "podman docker", "podman", false)]
-    public async Task The_first_tool_that_shares_the_image_store_is_used_and_any_other_causes_a_warning(string socket, string tools, string chosen, bool warns)
+    public async Task The_first_tool_that_shares_the_image_store_is_used_and_any_other_causes_a_warning(
+        string socket, string tools, string chosen, bool warns)
     {
-        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", socket.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        await using TestHost host =
+            await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", socket.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         foreach (string tool in tools.Split(' '))
         {
             Install(host, tool);
         }
 
         Assert.Equal(chosen, (await PullAsync(host)).Tool);
-        Assert.Equal(warns, _warnings.Any(w => w.Contains("podman", StringComparison.Ordinal) && w.Contains("Containerd", StringComparison.Ordinal)));
+        Assert.Equal(
+            warns,
+            _warnings.Any(w => w.Contains("podman", StringComparison.Ordinal) && w.Contains("Containerd", StringComparison.Ordinal)));
         Wording.Approve(_warnings);
     }
 
@@ -107,7 +124,9 @@ public sealed class ImagePullerTests : IDisposable
     public async Task The_configured_sandbox_image_is_pulled_too()
     {
         await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
-        host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\"]\nsandbox_image = \"registry.invalid/pause:3.9\"\n");
+        host.Write(
+            "/etc/containerd/config.toml",
+            "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\"]\nsandbox_image = \"registry.invalid/pause:3.9\"\n");
         Install(host, "crictl");
 
         EtcdHostImage result = await PullAsync(host);
@@ -128,7 +147,8 @@ public sealed class ImagePullerTests : IDisposable
         await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "docker.sock");
         Install(host, "docker");
         EtcdTopology topology = Samples.Guide() with { KubernetesVersion = "v1.20.15" };
-        Assert.Equal(["k8s.gcr.io/etcd:3.4.13-0", "k8s.gcr.io/pause:3.2"], (await PullAsync(host, topology: topology)).Steps.Select(s => s.Target));
+        Assert.Equal(
+            ["k8s.gcr.io/etcd:3.4.13-0", "k8s.gcr.io/pause:3.2"], (await PullAsync(host, topology: topology)).Steps.Select(s => s.Target));
     }
 
     [Fact]
@@ -143,7 +163,8 @@ public sealed class ImagePullerTests : IDisposable
     [Fact]
     public async Task With_several_runtimes_the_endpoint_selects_the_pull_tool()
     {
-        await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock");
+        await using TestHost host =
+            await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock");
         Install(host, "ctr");
         Install(host, "podman");
         Assert.Equal("ContainerRuntimeAmbiguous", (await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host))).ErrorId);
@@ -158,10 +179,13 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("registry.example:5000/k8s", "/etc/b/registry.example:5000", "/etc/b", "/usr/bin/dash")]
     [InlineData("registry.example:5000/k8s", "/etc/b/registry.example_5000_", "/etc/b", "/usr/bin/dash")]
     [InlineData("registry.k8s.io", "/etc/a/docker.io", null, "/usr/bin/dash")]
-    public async Task Ctr_gets_the_directory_of_config_path_that_describes_the_registry(string repository, string folders, string? expected, string shell)
+    public async Task Ctr_gets_the_directory_of_config_path_that_describes_the_registry(
+        string repository, string folders, string? expected, string shell)
     {
         await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, shell, "containerd/containerd.sock");
-        host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\".registry]\nconfig_path = \"/etc/a:/etc/b\"\n");
+        host.Write(
+            "/etc/containerd/config.toml",
+            "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\".registry]\nconfig_path = \"/etc/a:/etc/b\"\n");
         foreach (string folder in folders.Split(' '))
         {
             host.Write(folder + "/hosts.toml", "");
@@ -171,13 +195,18 @@ public sealed class ImagePullerTests : IDisposable
 
         await PullAsync(host, topology: Samples.Guide() with { ImageRepository = repository });
 
-        Assert.EndsWith($" pull {(expected is null ? "" : $"--hosts-dir {expected} ")}{repository}/etcd:3.6.8-0", Pulls(host).Single(), StringComparison.Ordinal);
+        Assert.EndsWith(
+            $" pull {(expected is null ? "" : $"--hosts-dir {expected} ")}{repository}/etcd:3.6.8-0",
+            Pulls(host).Single(),
+            StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("[plugins.cri.registry]\nconfig_path = '/etc/my hosts'")]
     [InlineData("version = 2\nplugins.'io.containerd.grpc.v1.cri'.registry.config_path = '/etc/my hosts'")]
-    [InlineData("version = 3\n[plugins.'io.containerd.transfer.v1.local']\nconfig_path = '/etc/other'\n[plugins.'io.containerd.cri.v1.images'.registry]\nconfig_path = '/etc/my hosts'")]
+    [InlineData(
+        "version = 3\n[plugins.'io.containerd.transfer.v1.local']\nconfig_path = '/etc/other'\n"
+        + "[plugins.'io.containerd.cri.v1.images'.registry]\nconfig_path = '/etc/my hosts'")]
     public async Task Config_path_is_read_from_every_version_of_the_configuration(string config)
     {
         await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
@@ -194,7 +223,8 @@ public sealed class ImagePullerTests : IDisposable
     {
         await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", Golden.Text("containerd/mirrors/config.toml"));
-        host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd 1.7.24 || cat {Golden.PathOf("containerd/mirrors/1.7.24.toml")}");
+        host.Install(
+            "containerd", $"[ \"$1\" = --version ] && echo containerd 1.7.24 || cat {Golden.PathOf("containerd/mirrors/1.7.24.toml")}");
         host.Write("/etc/docker/certs.d/registry.k8s.io/hosts.toml", "");
         host.Install("ctr", $"echo \"$*\" >> {host.Root}/ctr.log");
 
@@ -212,13 +242,15 @@ public sealed class ImagePullerTests : IDisposable
         await using TestHost host = await KubeletFactsTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         host.Write(
             "/etc/containerd/config.toml",
-            $"version = 2\n[plugins.'io.containerd.grpc.v1.cri'.registry.mirrors.'{mirrored}']\nendpoint = ['https://ada:sesame@mirror.example']\n");
+            $"version = 2\n[plugins.'io.containerd.grpc.v1.cri'.registry.mirrors.'{mirrored}']\n"
+                + $"endpoint = ['https://ada:sesame@mirror.example']\n");
         host.Install("ctr", "case $* in *pull*) echo 'no such host' >&2; exit 1 ;; esac");
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
 
         Assert.Equal("ImagePullFailed", error.ErrorId);
-        Assert.All(["no such host", "credentials", "proxy", "crictl"], word => Assert.Contains(word, error.Message, StringComparison.Ordinal));
+        Assert.All(
+            ["no such host", "credentials", "proxy", "crictl"], word => Assert.Contains(word, error.Message, StringComparison.Ordinal));
         Assert.Equal(applies, error.Message.Contains($"registry.mirrors.\"{mirrored}\"", StringComparison.Ordinal));
         Assert.DoesNotContain("sesame", error.Message, StringComparison.Ordinal);
     }
@@ -241,7 +273,10 @@ public sealed class ImagePullerTests : IDisposable
     {
         topology ??= Samples.Guide() with { ImageTag = "3.6.8-0" };
         return ImagePuller.PullAsync(
-            host.Session, TestHost.FirstMember(topology with { Kubelet = new() { ContainerRuntimeEndpoint = endpoint } }), wait ?? TimeSpan.FromSeconds(30), new OperationLog(_ => { }, _warnings.Add),
+            host.Session,
+            TestHost.FirstMember(topology with { Kubelet = new() { ContainerRuntimeEndpoint = endpoint } }),
+            wait ?? TimeSpan.FromSeconds(30),
+            new OperationLog(_ => { }, _warnings.Add),
             TestContext.Current.CancellationToken);
     }
 }

@@ -54,13 +54,16 @@ public sealed class KubeletFactsTests : IDisposable
     public async Task The_dump_of_a_real_containerd_is_parsed_and_its_passwords_stay_on_the_host(string version, string shell)
     {
         await using TestHost host = await HostAsync(shell, "containerd/containerd.sock");
-        host.Install("containerd", $"[ \"$1\" = --version ] && echo containerd {version} || cat {Golden.PathOf($"containerd/{version}.toml")}");
+        host.Install(
+            "containerd", $"[ \"$1\" = --version ] && echo containerd {version} || cat {Golden.PathOf($"containerd/{version}.toml")}");
         host.Write("/etc/containerd/config.toml", Golden.Text("containerd/config.toml"));
 
         ObservedRuntime runtime = Assert.Single(await ObserveAsync(host));
 
         string? mirrors = version == "1.4.13" ? "docker.io" : null;
-        Assert.Equal(Containerd("systemd", Version.Parse(version)) with { SandboxImage = "registry.example/pause:3.9", InlineMirrors = mirrors }, runtime);
+        Assert.Equal(
+            Containerd("systemd", Version.Parse(version)) with { SandboxImage = "registry.example/pause:3.9", InlineMirrors = mirrors },
+            runtime);
         Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
         Assert.DoesNotContain("username", Answer(host), StringComparison.Ordinal);
     }
@@ -74,7 +77,8 @@ public sealed class KubeletFactsTests : IDisposable
     [InlineData("B35", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
     [InlineData("B36", "1.7.24", null, "registry.k8s.io/pause:3.8")]
     [InlineData("B36", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
-    public async Task The_driver_and_sandbox_image_are_those_that_containerd_actually_uses(string folder, string version, string? driver, string image)
+    public async Task The_driver_and_sandbox_image_are_those_that_containerd_actually_uses(
+        string folder, string version, string? driver, string image)
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", Golden.Text($"containerd/{folder}/config.toml"));
@@ -99,7 +103,9 @@ public sealed class KubeletFactsTests : IDisposable
     public async Task A_password_on_the_same_line_as_a_setting_stays_on_the_host()
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock");
-        host.Write("/etc/containerd/config.toml", "plugins = { cri = { sandbox_image = 'p', registry = { configs = { r = { auth = { password = 'sesame' } } } } } }\n");
+        host.Write(
+            "/etc/containerd/config.toml",
+            "plugins = { cri = { sandbox_image = 'p', registry = { configs = { r = { auth = { password = 'sesame' } } } } } }\n");
         await ObserveAsync(host);
         Assert.DoesNotContain("sesame", Answer(host), StringComparison.Ordinal);
     }
@@ -179,7 +185,8 @@ public sealed class KubeletFactsTests : IDisposable
     public async Task The_sandbox_image_of_Docker_comes_from_the_kubelet_and_that_of_cri_dockerd_from_its_own_flag()
     {
         await using TestHost host = await HostAsync("/usr/bin/dash", "docker.sock", "cri-dockerd.sock");
-        host.Install("cri-dockerd", "[ \"$1\" = --help ] && echo '      --pod-infra-container-image string   The image (default \"its/default\")'");
+        host.Install(
+            "cri-dockerd", "[ \"$1\" = --help ] && echo '      --pod-infra-container-image string   The image (default \"its/default\")'");
         Assert.Equal(["its/default", null], (await ObserveAsync(host)).Select(r => r.SandboxImage));
         using HostProcess running = host.Start("/bin/sh", "-c", "read -r line; :", "x", "--pod-infra-container-image=r.example/pause:1");
         host.Unit(pid: running.Id);
@@ -193,15 +200,18 @@ public sealed class KubeletFactsTests : IDisposable
         await using TestHost host = await HostAsync(shell, "docker.sock", "cri-dockerd.sock");
         Assert.Equal([(EtcdContainerRuntime.CriDockerd, null), (EtcdContainerRuntime.Docker, (string?)null)], await DriversAsync(host));
         host.Write("/etc/docker/daemon.json", "{ \"exec-opts\": [\"native.cgroupdriver=systemd\"], \"log-driver\": \"none\" }");
-        Assert.Equal([(EtcdContainerRuntime.CriDockerd, "systemd"), (EtcdContainerRuntime.Docker, (string?)"systemd")], await DriversAsync(host));
+        Assert.Equal(
+            [(EtcdContainerRuntime.CriDockerd, "systemd"), (EtcdContainerRuntime.Docker, (string?)"systemd")], await DriversAsync(host));
         host.Install("docker", "[ \"$*\" = 'info --format {{.CgroupDriver}}' ] && echo cgroupfs");
-        Assert.Equal([(EtcdContainerRuntime.CriDockerd, "cgroupfs"), (EtcdContainerRuntime.Docker, (string?)"cgroupfs")], await DriversAsync(host));
+        Assert.Equal(
+            [(EtcdContainerRuntime.CriDockerd, "cgroupfs"), (EtcdContainerRuntime.Docker, (string?)"cgroupfs")], await DriversAsync(host));
     }
 
     [Fact]
     public async Task All_runtimes_are_detected_without_changing_the_host()
     {
-        await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock", "cri-dockerd.sock", "docker.sock");
+        await using TestHost host =
+            await HostAsync("/usr/bin/dash", "containerd/containerd.sock", "crio/crio.sock", "cri-dockerd.sock", "docker.sock");
         string before = host.Snapshot();
         Assert.Equal(Enum.GetValues<EtcdContainerRuntime>(), (await ObserveAsync(host)).Select(r => r.Runtime));
         Assert.Equal(before, host.Snapshot());

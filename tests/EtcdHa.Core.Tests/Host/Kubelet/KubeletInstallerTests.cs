@@ -107,7 +107,9 @@ public sealed class KubeletInstallerTests
         await using TestHost host = await WithKubeletAsync(shell);
         host.Unit(active: "activating", sub: "auto-restart", pid: 0);
         const string end = """E1127 05:19:51.750000    1234 run.go:74] "command failed" err="failed to run Kubelet: running with swap on is not supported" """;
-        host.Journal("I1127 05:19:51.700000    1234 server.go:1] \"Kubelet version\" v1.36.3\n" + end + "\n", "kubelet.service: Failed with result 'exit-code'.\n");
+        host.Journal(
+            "I1127 05:19:51.700000    1234 server.go:1] \"Kubelet version\" v1.36.3\n" + end + "\n",
+            "kubelet.service: Failed with result 'exit-code'.\n");
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host));
 
@@ -247,8 +249,13 @@ public sealed class KubeletInstallerTests
 
         EtcdKubeletService service = await InstallAsync(host);
 
-        Assert.Equal((EtcdKubeletGeneration.Flags115, (string?)null, "systemd", "v1.22.17"), (service.Generation, service.ConfigPath, service.CgroupDriver, service.KubeletVersion));
-        Assert.Contains($"\nExecStart=/usr/bin/kubelet {string.Join(' ', arguments)}\n", host.Read(KubeletOptions.DefaultDropInPath), StringComparison.Ordinal);
+        Assert.Equal(
+            (EtcdKubeletGeneration.Flags115, (string?)null, "systemd", "v1.22.17"),
+            (service.Generation, service.ConfigPath, service.CgroupDriver, service.KubeletVersion));
+        Assert.Contains(
+            $"\nExecStart=/usr/bin/kubelet {string.Join(' ', arguments)}\n",
+            host.Read(KubeletOptions.DefaultDropInPath),
+            StringComparison.Ordinal);
         Assert.False(File.Exists(host[KubeletOptions.DefaultConfigPath]));
         MakeOlder(host, KubeletOptions.DefaultDropInPath);
         Assert.Equal(EtcdChange.Unchanged, (await InstallAsync(host)).Status);
@@ -280,7 +287,8 @@ public sealed class KubeletInstallerTests
         using HostProcess kubelet = Kubelet(host, "--address=127.0.0.1", "--pod-manifest-path=/etc/kubernetes/manifests");
         host.Unit(pid: kubelet.Id);
 
-        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115)));
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => InstallAsync(host, new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115)));
 
         Assert.Equal("KubeletDropInOverridden", error.ErrorId);
         Assert.Contains("--cgroup-driver=systemd", error.Message, StringComparison.Ordinal);
@@ -330,7 +338,9 @@ public sealed class KubeletInstallerTests
     [InlineData("/usr/bin/busybox")]
     public async Task Customized_files_are_reported_and_kept_under_another_name(string shell)
     {
-        const string DropIn = "[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/systemd/system/kubelet.service.d/kubelet.conf --pod-infra-container-image=r/pause:3.2\n";
+        const string DropIn =
+            "[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/systemd/system/kubelet.service.d/kubelet.conf "
+            + "--pod-infra-container-image=r/pause:3.2\n";
         await using TestHost host = await WithKubeletAsync(shell);
         host.Write(KubeletOptions.DefaultDropInPath, DropIn, "640");
         host.Write(KubeletOptions.GuideConfigPath, "kind: KubeletConfiguration\nfailSwapOn: false\n");
@@ -341,9 +351,11 @@ public sealed class KubeletInstallerTests
 
         EtcdKubeletService service = await InstallAsync(host, log: new OperationLog(_ => { }, warnings.Add));
 
-        string kept = Assert.Single(Directory.GetFiles(host["/etc/systemd/system/kubelet.service.d"]), f => !f.EndsWith(".conf", StringComparison.Ordinal));
+        string kept = Assert.Single(
+            Directory.GetFiles(host["/etc/systemd/system/kubelet.service.d"]), f => !f.EndsWith(".conf", StringComparison.Ordinal));
         Assert.Equal((DropIn, "0:0 640 regular file"), (File.ReadAllText(kept), host.Stat(kept)));
-        Wording.Approve(service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath).Reason.Replace(kept[host.Root.Length..], "<kept file>", StringComparison.Ordinal));
+        Wording.Approve(service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath)
+            .Reason.Replace(kept[host.Root.Length..], "<kept file>", StringComparison.Ordinal));
         Assert.Equal(["kubelet-etcd.yaml"], Directory.GetFiles(host["/etc/kubernetes"]).Select(Path.GetFileName));
         Assert.Contains(warnings, w => Regex.IsMatch(w, "20-etcd-service-manager.conf .*--pod-infra-container-image"));
         Assert.Contains(warnings, w => Regex.IsMatch(w, "/kubelet.conf .*failSwapOn"));
@@ -357,22 +369,28 @@ public sealed class KubeletInstallerTests
     [InlineData("v1.15.0", EtcdKubeletGeneration.Flags113, null, "KubeletFlagRemoved")]
     [InlineData("v1.26.1", EtcdKubeletGeneration.ConfigFile, null, "KubeletFieldUnsupported")]
     [InlineData("v1.33.1", EtcdKubeletGeneration.Auto, "cgroupfs", "CgroupDriverMismatch")]
-    public async Task An_incompatible_generation_or_cgroup_driver_is_refused_before_any_change(string version, EtcdKubeletGeneration generation, string? driver, string errorId)
+    public async Task An_incompatible_generation_or_cgroup_driver_is_refused_before_any_change(
+        string version, EtcdKubeletGeneration generation, string? driver, string errorId)
     {
         List<Socket> sockets = [];
         await using TestHost host = await WithKubeletAsync(version: version, sockets: sockets);
         using Socket socket = Assert.Single(sockets);
-        host.Install("containerd", "case $1 in config) printf '[plugins.cri.containerd.runtimes.runc.options]\\nSystemdCgroup = true\\n' ;; *) echo containerd 1.7.2 ;; esac");
+        host.Install(
+            "containerd",
+            "case $1 in config) printf '[plugins.cri.containerd.runtimes.runc.options]\\nSystemdCgroup = true\\n' ;; "
+                + "*) echo containerd 1.7.2 ;; esac");
         string before = host.Snapshot();
 
-        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, new KubeletOptions(Generation: generation, CgroupDriver: driver)));
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
+            () => InstallAsync(host, new KubeletOptions(Generation: generation, CgroupDriver: driver)));
 
         Assert.Equal(errorId, error.ErrorId);
         Assert.Equal(before, host.Snapshot());
         Assert.Empty(host.SystemctlCalls);
     }
 
-    internal static async Task<TestHost> WithKubeletAsync(string shell = "/usr/bin/dash", string version = "v1.36.3", List<Socket>? sockets = null, string program = "/usr/bin/kubelet")
+    internal static async Task<TestHost> WithKubeletAsync(
+        string shell = "/usr/bin/dash", string version = "v1.36.3", List<Socket>? sockets = null, string program = "/usr/bin/kubelet")
     {
         TestHost host = await KubeletFactsTests.HostAsync(sockets ?? [], shell, sockets is null ? [] : ["containerd/containerd.sock"]);
         string folder = Directory.CreateDirectory(Path.Combine(host.Root, "usr-bin")).FullName;
@@ -386,7 +404,8 @@ public sealed class KubeletInstallerTests
     }
 
     // A process with a kubelet's arguments.
-    private static HostProcess Kubelet(TestHost host, params string[] arguments) => host.Start(["/bin/sh", "-c", "read -r line; :", "kubelet", .. arguments]);
+    private static HostProcess Kubelet(TestHost host, params string[] arguments)
+        => host.Start(["/bin/sh", "-c", "read -r line; :", "kubelet", .. arguments]);
 
     // The fake kubelet starts before its files are written. Backdate the files, because a restarted kubelet is newer than they are.
     private static void MakeOlder(TestHost host, params string[] files)
@@ -400,7 +419,8 @@ public sealed class KubeletInstallerTests
     private static string Becomes(string active, string sub, int pid)
         => $"sed -i -e s/^ActiveState=.*/ActiveState={active}/ -e s/^SubState=.*/SubState={sub}/ -e s/^MainPID=.*/MainPID={pid}/ $unit";
 
-    private static Task<EtcdKubeletService> InstallAsync(TestHost host, KubeletOptions? options = null, OperationLog? log = null) => KubeletInstaller.InstallAsync(
-        host.Session, TestHost.FirstMember(Samples.Guide()), options ?? new KubeletOptions(),
-        new StepTools(log ?? OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1) }, TestContext.Current.CancellationToken);
+    private static Task<EtcdKubeletService> InstallAsync(TestHost host, KubeletOptions? options = null, OperationLog? log = null)
+        => KubeletInstaller.InstallAsync(
+            host.Session, TestHost.FirstMember(Samples.Guide()), options ?? new KubeletOptions(),
+            new StepTools(log ?? OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(1) }, TestContext.Current.CancellationToken);
 }

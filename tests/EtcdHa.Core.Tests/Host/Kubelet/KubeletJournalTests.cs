@@ -9,7 +9,9 @@ public sealed class KubeletJournalTests
 
     [Fact]
     public void Error_lines_take_precedence_over_info_and_warning_lines()
-        => Assert.Equal("\"command failed\" err=\"no runtime\"", KubeletJournal.Excerpt("E1127 05:19:51.750000    1234 run.go:74] \"command failed\" err=\"no runtime\"\n" + Start + Warning));
+        => Assert.Equal(
+            "\"command failed\" err=\"no runtime\"",
+            KubeletJournal.Excerpt("E1127 05:19:51.750000    1234 run.go:74] \"command failed\" err=\"no runtime\"\n" + Start + Warning));
 
     [Fact]
     public void A_repeated_error_is_shown_once_and_the_newest_comes_last()

@@ -35,7 +35,10 @@ public sealed class HostLockTests
         {
             await PlaceAsync(session, "/etc/a", "1");
             await PlaceAsync(session, "/etc/b", "2");
-            Assert.Contains($"run|{First}\nowner|ada@ws1\npid|4711\ncommand|Copy-EtcdMemberFiles\ncluster|infra0,infra1,infra2\n", host.Read(Lock), StringComparison.Ordinal);
+            Assert.Contains(
+                $"run|{First}\nowner|ada@ws1\npid|4711\ncommand|Copy-EtcdMemberFiles\ncluster|infra0,infra1,infra2\n",
+                host.Read(Lock),
+                StringComparison.Ordinal);
             Assert.Equal(EtcdRunState.Running, Assert.Single(await RunsAsync(host)).State);
         }
 
@@ -191,7 +194,8 @@ public sealed class HostLockTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First, Short);
-        Task<RemoteOutput> step = first.ChangeAsync("sleep", $": > /etc/started; {UntilWoken}; echo slept > /etc/slept", HangGuard.Never, TestContext.Current.CancellationToken);
+        Task<RemoteOutput> step = first.ChangeAsync(
+            "sleep", $": > /etc/started; {UntilWoken}; echo slept > /etc/slept", HangGuard.Never, TestContext.Current.CancellationToken);
         await HangGuard.UntilAsync(() => File.Exists(host["/etc/started"]));
         await Task.Delay(2100, TestContext.Current.CancellationToken);
         await using HostSession second = await host.OpenAsync(Second, log: Log);
@@ -298,7 +302,8 @@ public sealed class HostLockTests
                 : FakeSshTransport.Framed(command, 0, HostLockScript.StartMarker + "\n", ""));
         });
         RemoteShell shell = new(transport, "infra0", new RemoteSudo(EtcdSudoMode.Auto, Secrets.Secure("changed meanwhile")));
-        await using (HostLock held = new(() => shell, TestHost.RunOf(First, new LockTimes(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(3)))))
+        await using (HostLock held = new(
+            () => shell, TestHost.RunOf(First, new LockTimes(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(3)))))
         {
             await held.AcquireAsync(TestContext.Current.CancellationToken);
             isWrong = true;
@@ -396,7 +401,8 @@ public sealed class HostLockTests
         await using TestHost host = await TestHost.CreateAsync();
         await using (HostSession first = await host.OpenAsync(First))
         {
-            RemoteOutput output = await first.ChangeAsync("fail", "echo out; echo err >&2; exit 7", TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+            RemoteOutput output = await first.ChangeAsync(
+                "fail", "echo out; echo err >&2; exit 7", TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
             Assert.Equal((7, "out\n", "err\n"), (output.ExitCode, output.Text, output.ErrorText));
         }
 
@@ -421,7 +427,9 @@ public sealed class HostLockTests
         Assert.DoesNotContain("czNjcmV0", Everything(host), StringComparison.Ordinal);
 
         static string Everything(TestHost host) => string.Concat(
-            new[] { "/run/etcdha", "/var/lib/etcdha" }.SelectMany(d => Directory.GetFiles(host[d], "*", SearchOption.AllDirectories)).Select(File.ReadAllText));
+            new[] { "/run/etcdha", "/var/lib/etcdha" }
+                .SelectMany(d => Directory.GetFiles(host[d], "*", SearchOption.AllDirectories))
+                .Select(File.ReadAllText));
     }
 
     [Fact]

@@ -34,7 +34,8 @@ public sealed class PosixShellTests
         string[] values = [.. Gen.Sample(ArbMap.Default.GeneratorFor<NonNull<string>>(), 50, 200)
             .Select(value => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(value.Get)).Replace("\0", "", StringComparison.Ordinal))];
 
-        using Process process = Process.Start(new ProcessStartInfo(shell, ["-c", PosixShell.Join(["printf", "%s\\0", .. values])]) { RedirectStandardOutput = true })!;
+        using Process process = Process.Start(
+            new ProcessStartInfo(shell, ["-c", PosixShell.Join(["printf", "%s\\0", .. values])]) { RedirectStandardOutput = true })!;
         string output = process.StandardOutput.ReadToEnd();
 
         Assert.Equal(values, output.Split('\0')[..^1]);

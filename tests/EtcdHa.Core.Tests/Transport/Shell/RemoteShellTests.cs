@@ -13,7 +13,13 @@ public sealed class RemoteShellTests
         [["/usr/bin/dash"], ["/usr/bin/bash"], ["/usr/bin/zsh"], ["/usr/bin/fish"], ["/usr/bin/tcsh"], ["/usr/bin/busybox", "sh"]];
 
     private static readonly RemoteSudo?[] Modes =
-        [null, new RemoteSudo(), new RemoteSudo(EtcdSudoMode.None), new RemoteSudo(EtcdSudoMode.Password, Secrets.Secure("s3cret")), new RemoteSudo(EtcdSudoMode.NonInteractive)];
+    [
+        null,
+        new RemoteSudo(),
+        new RemoteSudo(EtcdSudoMode.None),
+        new RemoteSudo(EtcdSudoMode.Password, Secrets.Secure("s3cret")),
+        new RemoteSudo(EtcdSudoMode.NonInteractive),
+    ];
 
     public static TheoryData<string, string, bool> LoginAndScriptShells()
     {
@@ -71,7 +77,9 @@ public sealed class RemoteShellTests
             },
             TestContext.Current.CancellationToken);
 
-        Assert.Equal(RemoteShellProtocol.Command(new RemoteSudo(), "marker"), Regex.Replace(Assert.Single(transport.Commands), "EtcdHa[0-9A-F]{32}$", "marker"));
+        Assert.Equal(
+            RemoteShellProtocol.Command(new RemoteSudo(), "marker"),
+            Regex.Replace(Assert.Single(transport.Commands), "EtcdHa[0-9A-F]{32}$", "marker"));
         Assert.DoesNotContain("s3cret", output.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("s3cret", transport.Commands[0], StringComparison.Ordinal);
     }
@@ -112,7 +120,8 @@ public sealed class RemoteShellTests
         await using LocalShellTransport transport = new();
 
         RemoteOutput output = await transport.Shell().RunAsync(
-            new RemoteScript("write /etc/x", "for i in 1 2 3 4 5 6 7; do echo line $i >&2; done; printf '\\033[31mno space\\007\\n' >&2; exit 28"),
+            new RemoteScript(
+                "write /etc/x", "for i in 1 2 3 4 5 6 7; do echo line $i >&2; done; printf '\\033[31mno space\\007\\n' >&2; exit 28"),
             TestContext.Current.CancellationToken);
         EtcdHostException error = Assert.Throws<EtcdHostException>(output.ThrowIfFailed);
 
@@ -126,7 +135,8 @@ public sealed class RemoteShellTests
     {
         await using LocalShellTransport transport = new();
 
-        RemoteOutput output = await transport.Shell().RunAsync(new RemoteScript("try", "printf 'a\\000b\\n\\n\\377'"), TestContext.Current.CancellationToken);
+        RemoteOutput output =
+            await transport.Shell().RunAsync(new RemoteScript("try", "printf 'a\\000b\\n\\n\\377'"), TestContext.Current.CancellationToken);
 
         Assert.Equal([(byte)'a', 0, (byte)'b', (byte)'\n', (byte)'\n', 0xff], output.Output.ToArray());
     }
@@ -137,7 +147,8 @@ public sealed class RemoteShellTests
         FakeSshTransport transport = new((command, _) => Task.FromResult(
             FakeSshTransport.Framed(command, 0, "answer", "warning", "Welcome!\nlast login: 1 begin\n")));
 
-        RemoteOutput output = await new RemoteShell(transport, "infra0").RunAsync(new RemoteScript("try", "true"), TestContext.Current.CancellationToken);
+        RemoteOutput output =
+            await new RemoteShell(transport, "infra0").RunAsync(new RemoteScript("try", "true"), TestContext.Current.CancellationToken);
 
         Assert.Equal(("answer", "warning"), (output.Text, output.ErrorText));
     }
@@ -153,7 +164,8 @@ public sealed class RemoteShellTests
             return Task.FromResult(complete with { ExitStatus = null, Output = complete.Output[..cut] });
         });
         RemoteShell shell = new(transport, "infra0", markerSource: () => "marker");
-        await Assert.ThrowsAsync<EtcdSshException>(() => shell.RunAsync(new RemoteScript("try", "true"), TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<EtcdSshException>(
+            () => shell.RunAsync(new RemoteScript("try", "true"), TestContext.Current.CancellationToken));
 
         for (cut = 0; cut < complete!.Output.Length; cut++)
         {
@@ -169,7 +181,8 @@ public sealed class RemoteShellTests
     {
         await using LocalShellTransport transport = new();
         string placed = Path.Combine(transport.Home, "placed");
-        RemoteScript script = new("place a file", $"input > {PosixShell.Quote(placed)}.tmp; mv {PosixShell.Quote(placed)}.tmp {PosixShell.Quote(placed)}")
+        RemoteScript script = new(
+            "place a file", $"input > {PosixShell.Quote(placed)}.tmp; mv {PosixShell.Quote(placed)}.tmp {PosixShell.Quote(placed)}")
         {
             Inputs = [Encoding.ASCII.GetBytes("0123456789")],
         };
@@ -178,7 +191,8 @@ public sealed class RemoteShellTests
         foreach (int cut in (int[])[0, 1, 100, length / 2, length - 30, length - 18, length - 17, length - 9, length - 2, length - 1])
         {
             transport.BreakInputAt = cut;
-            await Assert.ThrowsAsync<EtcdSshException>(() => new RemoteShell(transport, "infra0", markerSource: () => "marker").RunAsync(script, TestContext.Current.CancellationToken));
+            await Assert.ThrowsAsync<EtcdSshException>(() => new RemoteShell(transport, "infra0", markerSource: () => "marker")
+                .RunAsync(script, TestContext.Current.CancellationToken));
             Assert.False(File.Exists(placed), $"cut at {cut} of {length}");
         }
     }
@@ -201,7 +215,8 @@ public sealed class RemoteShellTests
         RemoteShell shell = new(FakeSshTransport.Stalled(), "infra0");
 
         EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(() => shell.RunAsync(
-            new RemoteScript("restart kubelet", "true") { Timeout = TimeSpan.FromMilliseconds(50) }, TestContext.Current.CancellationToken));
+            new RemoteScript("restart kubelet", "true") { Timeout = TimeSpan.FromMilliseconds(50) },
+            TestContext.Current.CancellationToken));
 
         Assert.Equal("RemoteCommandTimeout", error.ErrorId);
         Wording.Mentions(error.Message, "infra0", "restart kubelet", " 0.05 ");
@@ -266,7 +281,8 @@ public sealed class RemoteShellTests
         try
         {
             await UntilStartedAsync(impostor);
-            await transport.Shell().RunAsync(new RemoteScript("stop", RemoteShellProtocol.StopScript([marker])), TestContext.Current.CancellationToken);
+            await transport.Shell()
+                .RunAsync(new RemoteScript("stop", RemoteShellProtocol.StopScript([marker])), TestContext.Current.CancellationToken);
 
             Assert.True(impostor.WaitForExit(HangGuard.Limit));
             Assert.False(victim.WaitForExit(TimeSpan.FromMilliseconds(300)));
@@ -292,7 +308,9 @@ public sealed class RemoteShellTests
             await UntilStartedAsync(marked);
             string stop = RemoteShellProtocol.StopScript([marker]);
             Assert.Contains("sleep 10;", stop, StringComparison.Ordinal);
-            await transport.Shell().RunAsync(new RemoteScript("stop", stop.Replace("sleep 10;", "sleep 1;", StringComparison.Ordinal)), TestContext.Current.CancellationToken);
+            await transport.Shell().RunAsync(
+                new RemoteScript("stop", stop.Replace("sleep 10;", "sleep 1;", StringComparison.Ordinal)),
+                TestContext.Current.CancellationToken);
 
             Assert.Equal(isKilled, marked.WaitForExit(isKilled ? HangGuard.Limit : TimeSpan.FromSeconds(3)));
         }
@@ -306,7 +324,8 @@ public sealed class RemoteShellTests
     [Fact]
     public async Task A_marked_process_of_another_user_is_left_alone()
     {
-        Assert.SkipUnless(Environment.UserName == "root" && File.Exists("/usr/bin/setpriv"), "only root can start a process of another user");
+        Assert.SkipUnless(
+            Environment.UserName == "root" && File.Exists("/usr/bin/setpriv"), "only root can start a process of another user");
         await using LocalShellTransport transport = Local("/usr/bin/dash", "/usr/bin/dash");
         string marker = NewMarker();
         using Process foreign = Process.Start(
@@ -314,7 +333,8 @@ public sealed class RemoteShellTests
         try
         {
             await UntilStartedAsync(foreign);
-            await transport.Shell().RunAsync(new RemoteScript("stop", RemoteShellProtocol.StopScript([marker])), TestContext.Current.CancellationToken);
+            await transport.Shell()
+                .RunAsync(new RemoteScript("stop", RemoteShellProtocol.StopScript([marker])), TestContext.Current.CancellationToken);
 
             Assert.False(foreign.WaitForExit(TimeSpan.FromMilliseconds(300)));
         }
@@ -338,7 +358,10 @@ public sealed class RemoteShellTests
     [InlineData("sudo: a password is required", "SudoPasswordRequired")]
     [InlineData("sudo: interactive authentication is required", "SudoPasswordRequired")]
     [InlineData("sudo: sorry, you must have a tty to run sudo", "SudoTerminalRequired")]
-    [InlineData("sudo: a terminal is required to read the password; either use the -S option to read from standard input or configure an askpass helper\nsudo: a password is required", "SudoTerminalRequired")]
+    [InlineData(
+        "sudo: a terminal is required to read the password; "
+            + "either use the -S option to read from standard input or configure an askpass helper\nsudo: a password is required",
+        "SudoTerminalRequired")]
     [InlineData("ubuntu is not in the sudoers file.", "SudoNotAllowed")]
     [InlineData("Sorry, user ubuntu may not run sudo on infra0.", "SudoNotAllowed")]
     [InlineData("Sorry, user ubuntu is not allowed to execute '/usr/bin/env LC_ALL=C sh' as root on infra0.", "SudoNotAllowed")]
@@ -384,7 +407,8 @@ public sealed class RemoteShellTests
         transport.Install("sudo", "exit 1");
         transport.Install("id", "echo 0");
 
-        RemoteOutput output = await transport.Shell().RunAsync(new RemoteScript("try", "echo ok") { AsRoot = true }, TestContext.Current.CancellationToken);
+        RemoteOutput output =
+            await transport.Shell().RunAsync(new RemoteScript("try", "echo ok") { AsRoot = true }, TestContext.Current.CancellationToken);
 
         Assert.Equal("ok\n", output.Text);
     }
@@ -405,7 +429,9 @@ public sealed class RemoteShellTests
             TestContext.Current.CancellationToken);
 
         Assert.Equal(("first key", "other key"), (output.Text, output.ErrorText));
-        Assert.Matches("^EtcdHa[0-9A-F]{32} began\n$", await File.ReadAllTextAsync(Path.Combine(transport.Home, "io"), TestContext.Current.CancellationToken));
+        Assert.Matches(
+            "^EtcdHa[0-9A-F]{32} began\n$",
+            await File.ReadAllTextAsync(Path.Combine(transport.Home, "io"), TestContext.Current.CancellationToken));
     }
 
     [Integration]
@@ -430,7 +456,8 @@ public sealed class RemoteShellTests
             new SshExecResult(1, null, Encoding.ASCII.GetBytes("This account is currently not available.\n"), ReadOnlyMemory<byte>.Empty)));
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
-            () => new RemoteShell(transport, "infra0").RunAsync(new RemoteScript("read a file", "true"), TestContext.Current.CancellationToken));
+            () => new RemoteShell(transport, "infra0")
+                .RunAsync(new RemoteScript("read a file", "true"), TestContext.Current.CancellationToken));
 
         Assert.Equal("RemoteShellUnavailable", error.ErrorId);
         Assert.Contains("This account is currently not available.", error.Message, StringComparison.Ordinal);
@@ -444,7 +471,8 @@ public sealed class RemoteShellTests
     private static string NewMarker() => $"EtcdHa{Guid.NewGuid():N}";
 
     // The shell has run everything before its sleep once it has a child.
-    private static Task UntilStartedAsync(Process shell) => HangGuard.UntilAsync(() => TestSshd.Run("pgrep", "-P", $"{shell.Id}").Length > 0);
+    private static Task UntilStartedAsync(Process shell)
+        => HangGuard.UntilAsync(() => TestSshd.Run("pgrep", "-P", $"{shell.Id}").Length > 0);
 
     private static LocalShellTransport Local(string login, string inner)
     {

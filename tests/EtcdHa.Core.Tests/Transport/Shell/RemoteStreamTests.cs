@@ -23,7 +23,9 @@ public sealed class RemoteStreamTests
         using var received = new MemoryStream();
 
         RemoteOutput output = await shell.RunAsync(
-            Script("cat <&3; exit 3", new() { Read = () => chunks.TryDequeue(out byte[]? next) ? next : [], Write = b => received.Write(b.Span) }),
+            Script(
+                "cat <&3; exit 3",
+                new() { Read = () => chunks.TryDequeue(out byte[]? next) ? next : [], Write = b => received.Write(b.Span) }),
             Token);
 
         Assert.Equal((3, 0), (output.ExitCode, output.Output.Length));
@@ -64,7 +66,8 @@ public sealed class RemoteStreamTests
     {
         byte[] chunk = new byte[100_000];
         await Assert.ThrowsAsync<EtcdTimeoutException>(
-            () => shell.RunAsync(Script("sleep 100", new() { Read = () => chunk }) with { Timeout = TimeSpan.FromSeconds(1) }, Token).Guarded());
+            () => shell
+                .RunAsync(Script("sleep 100", new() { Read = () => chunk }) with { Timeout = TimeSpan.FromSeconds(1) }, Token).Guarded());
     });
 
     private static RemoteScript Script(string text, RemoteStream stream) => new("try", text) { AsRoot = true, Stream = stream };

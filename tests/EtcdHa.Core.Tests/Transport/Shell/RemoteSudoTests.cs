@@ -33,7 +33,8 @@ public sealed class RemoteSudoTests
     public static TheoryData<string, string> LoginAndScriptShells()
     {
         TheoryData<string, string> data = [];
-        foreach (string login in (string[])["/usr/bin/dash", "/usr/bin/bash", "/usr/bin/zsh", "/usr/bin/fish", "/usr/bin/tcsh", "/usr/bin/busybox sh"])
+        foreach (string login in
+            (string[])["/usr/bin/dash", "/usr/bin/bash", "/usr/bin/zsh", "/usr/bin/fish", "/usr/bin/tcsh", "/usr/bin/busybox sh"])
         {
             data.Add(login, "/usr/bin/dash");
             data.Add(login, "/usr/bin/bash");
@@ -73,12 +74,16 @@ public sealed class RemoteSudoTests
     [InlineData("/usr/bin/dash", "sudo: Authentication failed, try again.")]
     public async Task Fault06_A_wrong_password_is_tried_once_and_nothing_runs(string inner, string sudoMessage)
     {
-        await using LocalShellTransport transport = Host(Sudo.Replace("Sorry, try again.", sudoMessage.Replace("'", "'\\''", StringComparison.Ordinal), StringComparison.Ordinal), "/usr/bin/dash", inner);
+        await using LocalShellTransport transport = Host(
+            Sudo.Replace("Sorry, try again.", sudoMessage.Replace("'", "'\\''", StringComparison.Ordinal), StringComparison.Ordinal),
+            "/usr/bin/dash",
+            inner);
         await File.WriteAllTextAsync(Path.Combine(transport.Home, "password"), "another", TestContext.Current.CancellationToken);
         string trace = Path.Combine(transport.Home, "trace");
 
         EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(() => Shell(transport).RunAsync(
-            new RemoteScript("try", $"echo ran > {PosixShell.Quote(trace)}") { AsRoot = true, Inputs = [new byte[100]] }, TestContext.Current.CancellationToken));
+            new RemoteScript("try", $"echo ran > {PosixShell.Quote(trace)}") { AsRoot = true, Inputs = [new byte[100]] },
+            TestContext.Current.CancellationToken));
 
         Assert.Equal("SudoPasswordIncorrect", error.ErrorId);
         Assert.DoesNotContain("s3cret", error.ToString(), StringComparison.Ordinal);
@@ -93,7 +98,8 @@ public sealed class RemoteSudoTests
     [InlineData("/usr/bin/busybox")]
     public async Task The_script_never_sees_the_password_if_sudo_does_not_prompt(string inner)
     {
-        await using LocalShellTransport transport = Host("while :; do case $1 in -k | -S) shift ;; *) break ;; esac; done; exec \"$@\" 3<&- 4<&- 5<&- 6<&-", "/usr/bin/dash", inner);
+        await using LocalShellTransport transport = Host(
+            "while :; do case $1 in -k | -S) shift ;; *) break ;; esac; done; exec \"$@\" 3<&- 4<&- 5<&- 6<&-", "/usr/bin/dash", inner);
 
         RemoteOutput output = await Shell(transport).RunAsync(
             new RemoteScript("look", """
@@ -110,7 +116,8 @@ public sealed class RemoteSudoTests
 
         Assert.Equal(0, output.ExitCode);
         Assert.DoesNotContain("s3cret", output.Text + output.ErrorText, StringComparison.Ordinal);
-        Assert.DoesNotContain(Convert.ToBase64String(Encoding.UTF8.GetBytes(Password))[..12], output.Text + output.ErrorText, StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            Convert.ToBase64String(Encoding.UTF8.GetBytes(Password))[..12], output.Text + output.ErrorText, StringComparison.Ordinal);
     }
 
     [Integration]
@@ -118,7 +125,12 @@ public sealed class RemoteSudoTests
     public async Task The_password_is_in_no_command_line_or_environment_while_sudo_runs()
     {
         await using LocalShellTransport transport = Host(
-            Sudo.Replace("for try in", "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ > \"$HOME/processes\" 2>/dev/null; for try in", StringComparison.Ordinal), "/usr/bin/dash", "/usr/bin/dash");
+            Sudo.Replace(
+                "for try in",
+                "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ > \"$HOME/processes\" 2>/dev/null; for try in",
+                StringComparison.Ordinal),
+            "/usr/bin/dash",
+            "/usr/bin/dash");
 
         await Shell(transport).RunAsync(new RemoteScript("try", "true") { AsRoot = true }, TestContext.Current.CancellationToken);
 
@@ -134,7 +146,9 @@ public sealed class RemoteSudoTests
     [InlineData("Sorry, user operator is not allowed to execute '/usr/bin/env LC_ALL=C sh' as root on infra0.", "SudoNotAllowed")]
     [InlineData("sudo: I'm sorry operator. I'm afraid I can't do that", "SudoNotAllowed")]
     [InlineData("sudo: Account or password is expired, reset your password and try again", "SudoAccountRejected")]
-    [InlineData("sudo: Account expired or PAM config lacks an \"account\" section for sudo, contact your system administrator", "SudoAccountRejected")]
+    [InlineData(
+        "sudo: Account expired or PAM config lacks an \"account\" section for sudo, contact your system administrator",
+        "SudoAccountRejected")]
     [InlineData("sudo: account validation failure, is your account locked?", "SudoAccountRejected")]
     [InlineData("The account is locked due to 3 failed logins.\nSorry, try again.", "SudoAccountRejected")]
     [InlineData("sudo: sorry, you must have a tty to run sudo", "SudoTerminalRequired")]
@@ -142,7 +156,10 @@ public sealed class RemoteSudoTests
     public async Task Each_sudo_refusal_after_the_password_has_its_own_error_ID(string sudoMessage, string errorId)
     {
         await using LocalShellTransport transport = Host(
-            $"printf %s \"$SUDO_PROMPT\" >&2; read -r line; cat >&2 <<'EOF'\nYour password will expire in 3 days.\n{sudoMessage}\nEOF\nexit 1", "/usr/bin/dash", "/usr/bin/dash");
+            $"printf %s \"$SUDO_PROMPT\" >&2; read -r line; cat >&2 <<'EOF'\n"
+                + $"Your password will expire in 3 days.\n{sudoMessage}\nEOF\nexit 1",
+            "/usr/bin/dash",
+            "/usr/bin/dash");
 
         EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(() => Shell(transport).RunAsync(
             new RemoteScript("try", "true") { AsRoot = true }, TestContext.Current.CancellationToken));
@@ -194,7 +211,8 @@ public sealed class RemoteSudoTests
             SudoPassword = password is null ? null : Secrets.Secure(password == "long" ? new string('x', 1023) : password),
         };
 
-        EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(() => HostSession.OpenAsync(connector, target, null, TestContext.Current.CancellationToken));
+        EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(
+            () => HostSession.OpenAsync(connector, target, null, TestContext.Current.CancellationToken));
 
         Assert.Equal((errorId, "operator@10.0.0.6"), (error.ErrorId, error.Subject));
         Assert.Empty(connector.Targets);
@@ -219,7 +237,8 @@ public sealed class RemoteSudoTests
 
         stall = true;
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(50));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, cancel.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, cancel.Token));
 
         byte[] password = Encoding.ASCII.GetBytes(Convert.ToBase64String([.. Encoding.UTF8.GetBytes(Password), (byte)'\n']) + "\n");
         Assert.Equal(isVerified, transport.Commands[^1].StandardInput.AsSpan().IndexOf(password) >= 0);

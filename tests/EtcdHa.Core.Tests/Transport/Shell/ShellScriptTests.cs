@@ -28,11 +28,12 @@ public sealed class ShellScriptTests
         Assert.SkipUnless(File.Exists(ShellCheck), "ShellCheck is not installed.");
 
         // SC1007: the scripts empty several variables with "a= b=".
-        using Process check = Process.Start(new ProcessStartInfo(ShellCheck, ["--severity=warning", "--format=gcc", "--exclude=SC1007", "-"])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        })!;
+        using Process check = Process.Start(
+            new ProcessStartInfo(ShellCheck, ["--severity=warning", "--format=gcc", "--exclude=SC1007", "-"])
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            })!;
         check.StandardInput.Write(Read(name));
         check.StandardInput.Close();
         string findings = check.StandardOutput.ReadToEnd();

@@ -55,7 +55,8 @@ internal sealed class LocalShellTransport : ISshTransport
     /// open, and running the file would fail with "Text file busy".</summary>
     public static void WriteFile(string path, string content, params string[] options)
     {
-        using Process install = Process.Start(new ProcessStartInfo("install", [.. options, "/dev/stdin", path]) { RedirectStandardInput = true })!;
+        using Process install =
+            Process.Start(new ProcessStartInfo("install", [.. options, "/dev/stdin", path]) { RedirectStandardInput = true })!;
         install.StandardInput.Write(content);
         install.StandardInput.Close();
         install.WaitForExit();
@@ -80,7 +81,8 @@ internal sealed class LocalShellTransport : ISshTransport
     }
 
     /// <summary>Runs a command. Leaving its input open simulates a host that has not noticed the dropped connection.</summary>
-    public async Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, bool closeInput, CancellationToken cancellationToken)
+    public async Task<SshExecResult> ExecuteAsync(
+        string command, ReadOnlyMemory<byte> standardInput, bool closeInput, CancellationToken cancellationToken)
     {
         _commands.Add(command);
 

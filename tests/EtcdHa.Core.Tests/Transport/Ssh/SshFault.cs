@@ -57,7 +57,8 @@ internal sealed class FaultySshConnector(ISshTransport host) : ISshConnector
     {
         private bool _isBroken;
 
-        public async Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
+        public async Task<SshExecResult> ExecuteAsync(
+            string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
         {
             if (_isBroken)
             {

@@ -45,7 +45,8 @@ internal static class TestKeys
     public static string Fingerprint(string publicKeyPath) => TestSshd.Run(Keygen, "-lf", publicKeyPath).Split(' ')[1];
 
     /// <summary>The sshd's target with only these identity files.</summary>
-    public static ResolvedSshTarget With(this TestSshd sshd, params string[] identityFiles) => sshd.Target() with { IdentityFiles = identityFiles };
+    public static ResolvedSshTarget With(this TestSshd sshd, params string[] identityFiles)
+        => sshd.Target() with { IdentityFiles = identityFiles };
 }
 
 /// <summary>Answers passphrase prompts from a list, and with null when the list is exhausted.</summary>
@@ -72,7 +73,8 @@ internal sealed class TestLog
 {
     private readonly List<string> _lines = [];
 
-    public TestLog() => Log = new SshConnectionLog(text => Add("VERBOSE " + text), text => Add("DEBUG " + text), text => Add("WARNING " + text));
+    public TestLog()
+        => Log = new SshConnectionLog(text => Add("VERBOSE " + text), text => Add("DEBUG " + text), text => Add("WARNING " + text));
 
     public SshConnectionLog Log { get; }
 

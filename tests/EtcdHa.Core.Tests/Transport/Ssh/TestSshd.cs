@@ -118,7 +118,10 @@ public sealed partial class TestSshd : IAsyncDisposable
     public string KnownHosts(params string[] lines)
     {
         string path = PathOf("known_hosts-" + Guid.NewGuid().ToString("N"));
-        File.WriteAllLines(path, lines.Select(line => line.Replace("%h", $"[127.0.0.1]:{Port.ToString(CultureInfo.InvariantCulture)}", StringComparison.Ordinal)));
+        File.WriteAllLines(
+            path,
+            lines.Select(
+                line => line.Replace("%h", $"[127.0.0.1]:{Port.ToString(CultureInfo.InvariantCulture)}", StringComparison.Ordinal)));
         return path;
     }
 
@@ -130,8 +133,11 @@ public sealed partial class TestSshd : IAsyncDisposable
     {
         string output = Run(
             "/usr/bin/ssh",
-            [.. options, "-F", "none", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes", "-o", "UserKnownHostsFile=" + knownHosts, "-o", "GlobalKnownHostsFile=none",
-                "-o", "IdentitiesOnly=yes", "-i", PathOf("user"), "-p", Port.ToString(CultureInfo.InvariantCulture), "127.0.0.1", "echo trusted"]);
+            [
+                .. options, "-F", "none", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes",
+                "-o", "UserKnownHostsFile=" + knownHosts, "-o", "GlobalKnownHostsFile=none", "-o", "IdentitiesOnly=yes",
+                "-i", PathOf("user"), "-p", Port.ToString(CultureInfo.InvariantCulture), "127.0.0.1", "echo trusted",
+            ]);
         if (output.Contains("HOST IDENTIFICATION HAS CHANGED", StringComparison.Ordinal))
         {
             return "Changed";
@@ -160,7 +166,9 @@ public sealed partial class TestSshd : IAsyncDisposable
     public int Logins => _log.Count(line => line.StartsWith("Accepted publickey for ", StringComparison.Ordinal));
 
     /// <summary>How many connections are open, logged in or not.</summary>
-    public int Sessions => Run("/usr/bin/pgrep", "-P", _process!.Id.ToString(CultureInfo.InvariantCulture)).Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
+    public int Sessions
+        => Run("/usr/bin/pgrep", "-P", _process!.Id.ToString(CultureInfo.InvariantCulture))
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
 
     /// <summary>Starts it again after <see cref="Kill"/>, on the same port with the same keys.</summary>
     public async Task RestartAsync()
@@ -188,7 +196,8 @@ public sealed partial class TestSshd : IAsyncDisposable
     public static string Run(string program, params string[] arguments)
     {
         Tier.RequireIntegration();
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using Process process =
+            Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         Task<string> error = process.StandardError.ReadToEndAsync();
         string output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
@@ -261,7 +270,11 @@ public sealed partial class TestSshd : IAsyncDisposable
         string[] command = [Program, "-D", "-e", "-f", PathOf("sshd_config")];
         if (File.Exists(PathOf("shadow")))
         {
-            command = ["/usr/bin/unshare", "-m", "/bin/sh", "-c", "mount --bind \"$1\" /etc/shadow && shift && exec \"$@\"", "sh", PathOf("shadow"), .. command];
+            command =
+            [
+                "/usr/bin/unshare", "-m", "/bin/sh", "-c", "mount --bind \"$1\" /etc/shadow && shift && exec \"$@\"",
+                "sh", PathOf("shadow"), .. command,
+            ];
         }
 
         _process = new Process { StartInfo = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardError = true } };

@@ -20,7 +20,11 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     [InlineData("Test-EtcdSnapshot *.db | Test-EtcdSnapshot")]
     public void Each_file_gives_one_result_with_its_integrity(string script)
         => Assert.Equal(
-            [("copied.db", EtcdSnapshotIntegrity.NoChecksum), ("good.db", EtcdSnapshotIntegrity.Verified), ("text.db", EtcdSnapshotIntegrity.Invalid)],
+            [
+                ("copied.db", EtcdSnapshotIntegrity.NoChecksum),
+                ("good.db", EtcdSnapshotIntegrity.Verified),
+                ("text.db", EtcdSnapshotIntegrity.Invalid),
+            ],
             All<EtcdSnapshot>(script).Select(s => (Path.GetFileName(s.Path), s.Integrity)).Order());
 
     [Fact]

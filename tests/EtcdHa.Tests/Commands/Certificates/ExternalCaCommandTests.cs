@@ -9,11 +9,14 @@ public sealed class ExternalCaCommandTests : CommandTest
     [Fact]
     public void One_request_is_created_per_certificate_and_a_second_run_changes_nothing()
     {
-        EtcdCertificateRequest[] requests = All<EtcdCertificateRequest>("($topology = " + Topology + ") | New-EtcdCertificateRequest -StagingPath ./mine");
+        EtcdCertificateRequest[] requests =
+            All<EtcdCertificateRequest>("($topology = " + Topology + ") | New-EtcdCertificateRequest -StagingPath ./mine");
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Equal(12, requests.Length);
         Assert.All(requests, r => Assert.True(File.Exists(r.Path) && File.Exists(r.KeyPath)));
-        Assert.All(All<EtcdCertificateRequest>("$topology | New-EtcdCertificateRequest -StagingPath ./mine"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
+        Assert.All(
+            All<EtcdCertificateRequest>("$topology | New-EtcdCertificateRequest -StagingPath ./mine"),
+            r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal(before, Folder.Tree());
     }
 
@@ -22,9 +25,14 @@ public sealed class ExternalCaCommandTests : CommandTest
     {
         Run("$topology = " + Topology + "; $null = $topology | New-EtcdCertificateRequest");
         Folder.Write("etcd-staging/infra1/pki/etcd/peer.csr", "x");
-        ErrorRecord error = Refusal("$null = $topology | New-EtcdCertificateRequest", "CertificateRequestsInvalid", "NewEtcdCertificateRequest");
+        ErrorRecord error =
+            Refusal("$null = $topology | New-EtcdCertificateRequest", "CertificateRequestsInvalid", "NewEtcdCertificateRequest");
         Wording.Approve(error.ErrorDetails.Message);
-        Assert.Equal(EtcdChange.Updated, Assert.Single(All<EtcdCertificateRequest>("$topology | New-EtcdCertificateRequest -Reissue"), r => r.Status != EtcdChange.Unchanged).Status);
+        Assert.Equal(
+            EtcdChange.Updated,
+            Assert.Single(
+                All<EtcdCertificateRequest>("$topology | New-EtcdCertificateRequest -Reissue"),
+                r => r.Status != EtcdChange.Unchanged).Status);
     }
 
     [Theory]
@@ -51,7 +59,9 @@ public sealed class ExternalCaCommandTests : CommandTest
     public void Missing_certificates_cause_a_warning_and_imported_certificates_are_returned()
     {
         Sign();
-        ScriptResult result = Run("$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./signed/infra0*, ./signed/infra1-etcd-server.pem -WarningVariable warnings; $warnings");
+        ScriptResult result = Run(
+            "$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./signed/infra0*, "
+            + "./signed/infra1-etcd-server.pem -WarningVariable warnings; $warnings");
         Assert.Equal("infra0", Assert.Single(result.Output.Select(o => o.BaseObject).OfType<EtcdCertificateSet>()).Member.Name);
         EtcdMemberCertificate certificate = Assert.Single(result.Output.Select(o => o.BaseObject).OfType<EtcdMemberCertificate>());
         Assert.Equal(("infra1", "etcd/server", EtcdChange.Created), (certificate.Member.Name, certificate.Name, certificate.Status));
@@ -63,8 +73,10 @@ public sealed class ExternalCaCommandTests : CommandTest
     {
         Sign();
         File.Copy(Folder["theirs/pki/etcd/ca.crt"], Folder["signed/infra0-etcd-peer.pem"], overwrite: true);
-        ScriptResult result = Session.Invoke("$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./signed/* -WarningAction Ignore");
-        Assert.Equal("CertificateRequestNotFound,EtcdHa.Commands.ImportEtcdCertificateCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
+        ScriptResult result =
+            Session.Invoke("$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./signed/* -WarningAction Ignore");
+        Assert.Equal(
+            "CertificateRequestNotFound,EtcdHa.Commands.ImportEtcdCertificateCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
         Assert.Equal(["infra1", "infra2"], result.Output.Select(o => o.BaseObject).OfType<EtcdCertificateSet>().Select(s => s.Member.Name));
         Assert.Equal(3, result.Output.Select(o => o.BaseObject).OfType<EtcdMemberCertificate>().Count());
     }
@@ -80,7 +92,8 @@ public sealed class ExternalCaCommandTests : CommandTest
     // only the certificates from it.
     private void Sign()
     {
-        EtcdCertificateRequest[] requests = All<EtcdCertificateRequest>("$topology = " + Topology + "; ($requests = $topology | New-EtcdCertificateRequest -StagingPath ./mine)");
+        EtcdCertificateRequest[] requests = All<EtcdCertificateRequest>(
+            "$topology = " + Topology + "; ($requests = $topology | New-EtcdCertificateRequest -StagingPath ./mine)");
         foreach (EtcdCertificateRequest request in requests)
         {
             string key = request.KeyPath.Replace(Folder["mine"], Folder["theirs"], StringComparison.Ordinal);
@@ -92,9 +105,13 @@ public sealed class ExternalCaCommandTests : CommandTest
         Directory.CreateDirectory(Folder["signed"]);
         foreach (EtcdCertificateRequest request in requests)
         {
-            File.Copy(Folder[$"theirs/{request.Member}/pki/{request.Name}.crt"], Folder[$"signed/{request.Member}-{request.Name.Replace('/', '-')}.pem"]);
+            File.Copy(
+                Folder[$"theirs/{request.Member}/pki/{request.Name}.crt"],
+                Folder[$"signed/{request.Member}-{request.Name.Replace('/', '-')}.pem"]);
         }
 
-        Run("$ca = Import-EtcdCertificateAuthority ./theirs/pki/etcd/ca.crt -StagingPath ./mine; $files = [IO.Directory]::GetFiles(\"$PWD/signed\") | ForEach-Object { [pscustomobject] @{ PSPath = $_ } }");
+        Run(
+            "$ca = Import-EtcdCertificateAuthority ./theirs/pki/etcd/ca.crt -StagingPath ./mine; "
+            + "$files = [IO.Directory]::GetFiles(\"$PWD/signed\") | ForEach-Object { [pscustomobject] @{ PSPath = $_ } }");
     }
 }

@@ -32,7 +32,9 @@ public sealed class GetEtcdMemberIdentityTests : CommandTest
     public void A_topology_without_a_token_yet_gives_a_warning_and_no_IDs()
     {
         Run($"{Topology} | Export-EtcdTopology ./etcd.yaml -NoSchema");
-        Folder.Write("etcd.yaml", string.Join('\n', File.ReadAllLines(Folder["etcd.yaml"]).Where(l => !l.Contains("Token", StringComparison.Ordinal))) + "\n");
+        Folder.Write(
+            "etcd.yaml",
+            string.Join('\n', File.ReadAllLines(Folder["etcd.yaml"]).Where(l => !l.Contains("Token", StringComparison.Ordinal))) + "\n");
         Engine.ScriptResult result = Run("Get-EtcdMemberIdentity -Path ./etcd.yaml");
         Assert.Contains("initial-cluster-token", Assert.Single(result.Warnings), StringComparison.Ordinal);
         Assert.All(result.As<EtcdMemberIdentity>(), row => Assert.Null(row.MemberId ?? row.ClusterId));
@@ -41,12 +43,17 @@ public sealed class GetEtcdMemberIdentityTests : CommandTest
 
     [Fact]
     public void A_staging_folder_without_a_topology_is_refused() =>
-        Assert.Contains(Folder["etcd-staging"], Refusal("Get-EtcdMemberIdentity", "StagingTopologyMissing", "GetEtcdMemberIdentity").ErrorDetails.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            Folder["etcd-staging"],
+            Refusal("Get-EtcdMemberIdentity", "StagingTopologyMissing", "GetEtcdMemberIdentity").ErrorDetails.Message,
+            StringComparison.Ordinal);
 
     [Fact]
     public void A_missing_file_is_an_error_and_the_next_file_is_still_read()
     {
-        Run($"{Topology.Replace("ECDSA-P256", "ECDSA-P256 -InitialClusterToken t", StringComparison.Ordinal)} | Export-EtcdTopology ./etcd.yaml");
+        Run(
+            $"{Topology.Replace("ECDSA-P256", "ECDSA-P256 -InitialClusterToken t", StringComparison.Ordinal)} "
+            + $"| Export-EtcdTopology ./etcd.yaml");
         Engine.ScriptResult result = Session.Invoke("Get-EtcdMemberIdentity -Path ./nothing.yaml, ./etcd.yaml");
         Assert.StartsWith("PathNotFound", Assert.Single(result.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Equal(3, result.Output.Count);

@@ -12,7 +12,8 @@ public sealed class TopologyArgumentTests : IDisposable
     public TopologyArgumentTests()
     {
         _file = Path.Combine(_folder.FullName, "etcd.yaml");
-        _session.Invoke($"New-EtcdTopology a=192.0.2.1, b=192.0.2.2 -KubernetesVersion v1.33.1 3>$null | Export-EtcdTopology '{_file}'").RequireNoErrors();
+        _session.Invoke($"New-EtcdTopology a=192.0.2.1, b=192.0.2.2 -KubernetesVersion v1.33.1 3>$null | Export-EtcdTopology '{_file}'")
+            .RequireNoErrors();
     }
 
     [Theory]
@@ -30,7 +31,8 @@ public sealed class TopologyArgumentTests : IDisposable
     {
         File.AppendAllText(_file, "managedBy: Kubeadm\n");
 
-        ScriptResult result = _session.Invoke($"try {{ Copy-EtcdMemberFiles '{_file}' -ErrorAction Stop }} catch {{ $_.FullyQualifiedErrorId }}");
+        ScriptResult result =
+            _session.Invoke($"try {{ Copy-EtcdMemberFiles '{_file}' -ErrorAction Stop }} catch {{ $_.FullyQualifiedErrorId }}");
 
         Assert.StartsWith("ClusterReadOnly,", result.Text(), StringComparison.Ordinal);
     }
@@ -40,7 +42,9 @@ public sealed class TopologyArgumentTests : IDisposable
     {
         _session.Invoke($"Unlock-EtcdHost '{_file}' -NewMember b=192.0.2.2, c=192.0.2.3 -WhatIf").RequireNoErrors();
 
-        Assert.All(["a (", "b (", "c ("], target => Assert.Single(_session.Host.Lines, line => line.Contains($"\"{target}", StringComparison.Ordinal)));
+        Assert.All(
+            ["a (", "b (", "c ("],
+            target => Assert.Single(_session.Host.Lines, line => line.Contains($"\"{target}", StringComparison.Ordinal)));
     }
 
     public void Dispose()

@@ -25,7 +25,9 @@ public sealed class TopologyFileCommandTests : CommandTest
     [Fact]
     public void Export_import_and_export_again_write_the_same_bytes()
     {
-        Run($"$topology = {Topology} -ExtraArg quota-backend-bytes=8589934592 -CertificateValidity 100h -SshUser ubuntu; $topology | Export-EtcdTopology ./etcd.yaml");
+        Run(
+            $"$topology = {Topology} -ExtraArg quota-backend-bytes=8589934592 -CertificateValidity 100h -SshUser ubuntu; "
+            + $"$topology | Export-EtcdTopology ./etcd.yaml");
         string text = File.ReadAllText(Folder["etcd.yaml"]);
         Assert.DoesNotContain('\r', text);
         Run("Import-EtcdTopology ./etcd.yaml | Export-EtcdTopology ./copy.yaml");
@@ -39,12 +41,16 @@ public sealed class TopologyFileCommandTests : CommandTest
     [InlineData("$member | ConvertTo-Json -Depth 4 | ConvertFrom-Json")]
     public void The_extra_arguments_of_a_member_survive_CSV_JSON_and_the_topology_file(string rows)
     {
-        Run("$member = New-EtcdMember infra0 10.0.0.6 -ExtraArg @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }, '--log-level=debug' -ExtraEnv GOMAXPROCS=2");
+        Run(
+            "$member = New-EtcdMember infra0 10.0.0.6 -ExtraArg @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }, "
+            + "'--log-level=debug' -ExtraEnv GOMAXPROCS=2");
         Run($"{rows} | New-EtcdMember | New-EtcdTopology -WarningAction SilentlyContinue | Export-EtcdTopology ./etcd.yaml");
 
         EtcdMember read = One<EtcdTopology>("Import-EtcdTopology ./etcd.yaml -WarningAction SilentlyContinue").Members[0];
 
-        Assert.Equal(["listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381", "log-level=debug"], read.ExtraArgs.Select(a => a.ToString()));
+        Assert.Equal(
+            ["listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381", "log-level=debug"],
+            read.ExtraArgs.Select(a => a.ToString()));
         Assert.Equal([new("GOMAXPROCS", "2")], read.ExtraEnvs);
         Assert.Equal("name", Refusal("New-EtcdMember infra0 10.0.0.6 -ExtraArg name=x", "ExtraArgConflict", "NewEtcdMember").TargetObject);
     }
@@ -52,7 +58,9 @@ public sealed class TopologyFileCommandTests : CommandTest
     [Fact]
     public void The_schema_is_written_beside_the_file_unless_NoSchema_is_given()
     {
-        Run($"$topology = {Topology}; $topology | Export-EtcdTopology ./a/etcd.yaml; $topology | Export-EtcdTopology ./b/etcd.yaml -NoSchema");
+        Run(
+            $"$topology = {Topology}; $topology | Export-EtcdTopology ./a/etcd.yaml; "
+            + $"$topology | Export-EtcdTopology ./b/etcd.yaml -NoSchema");
         Assert.True(File.Exists(Folder["a/etcd-topology.schema.json"]));
         Assert.False(File.Exists(Folder["b/etcd-topology.schema.json"]));
     }
@@ -60,22 +68,32 @@ public sealed class TopologyFileCommandTests : CommandTest
     [Fact]
     public void SSH_secrets_are_not_exported_and_a_warning_says_so()
     {
-        const string Secret = "$s = [System.Net.NetworkCredential]::new('', 'pass-w0rd').SecurePassword; $c = [pscredential]::new('operator', $s); ";
+        const string Secret =
+            "$s = [System.Net.NetworkCredential]::new('', 'pass-w0rd').SecurePassword; $c = [pscredential]::new('operator', $s); ";
 
-        string warning = Assert.Single(Run(
-            Secret + "New-EtcdMember infra0 10.0.0.6 -SshTarget (New-EtcdSshTarget 10.0.0.6 -Credential $c -KeyPassphrase $s -JumpHost (New-EtcdSshTarget b -Credential $c)) "
-            + "| New-EtcdTopology -WarningAction SilentlyContinue | Export-EtcdTopology ./etcd.yaml").Warnings, line => line.Contains("-KeyPassphrase", StringComparison.Ordinal));
+        string warning = Assert.Single(
+            Run(
+                Secret
+                + "New-EtcdMember infra0 10.0.0.6 -SshTarget (New-EtcdSshTarget 10.0.0.6 -Credential $c -KeyPassphrase $s "
+                + "-JumpHost (New-EtcdSshTarget b -Credential $c)) "
+                + "| New-EtcdTopology -WarningAction SilentlyContinue | Export-EtcdTopology ./etcd.yaml").Warnings,
+            line => line.Contains("-KeyPassphrase", StringComparison.Ordinal));
 
         Assert.Contains("-Credential", warning, StringComparison.Ordinal);
         Assert.DoesNotContain("pass-w0rd", File.ReadAllText(Folder["etcd.yaml"]) + warning, StringComparison.Ordinal);
-        Assert.Equal("operator@b", Assert.Single(One<EtcdTopology>("Import-EtcdTopology ./etcd.yaml -WarningAction SilentlyContinue").Members[0].SshTarget!.JumpHost!).ToString());
+        Assert.Equal(
+            "operator@b",
+            Assert.Single(
+                One<EtcdTopology>("Import-EtcdTopology ./etcd.yaml -WarningAction SilentlyContinue").Members[0].SshTarget!.JumpHost!)
+                .ToString());
     }
 
     [Fact]
     public void Export_returns_the_file_only_with_PassThru()
     {
         Assert.Empty(Run($"{Topology} | Export-EtcdTopology ./etcd.yaml").Output);
-        Assert.Equal(Folder["etcd.yaml"], One<FileInfo>("Import-EtcdTopology ./etcd.yaml | Export-EtcdTopology ./etcd.yaml -PassThru").FullName);
+        Assert.Equal(
+            Folder["etcd.yaml"], One<FileInfo>("Import-EtcdTopology ./etcd.yaml | Export-EtcdTopology ./etcd.yaml -PassThru").FullName);
     }
 
     [Fact]
@@ -116,7 +134,9 @@ public sealed class TopologyFileCommandTests : CommandTest
     public void Relative_key_files_are_relative_to_the_file()
     {
         Folder.Write("clusters/etcd.yaml", HandWritten);
-        Assert.Equal([Folder["clusters/keys/id_ed25519"], "~/.ssh/id_etcd"], One<EtcdTopology>("Import-EtcdTopology ./clusters/etcd.yaml").Ssh.IdentityFile!);
+        Assert.Equal(
+            [Folder["clusters/keys/id_ed25519"], "~/.ssh/id_etcd"],
+            One<EtcdTopology>("Import-EtcdTopology ./clusters/etcd.yaml").Ssh.IdentityFile!);
     }
 
     [Fact]
@@ -134,7 +154,10 @@ public sealed class TopologyFileCommandTests : CommandTest
         Assert.Null(result.Terminating);
         Assert.Equal(2, result.Output.Count);
         Assert.Equal(
-            ["TopologyFileKindInvalid,EtcdHa.Commands.ImportEtcdTopologyCommand", "TopologyFileUnreadable,EtcdHa.Commands.ImportEtcdTopologyCommand"],
+            [
+                "TopologyFileKindInvalid,EtcdHa.Commands.ImportEtcdTopologyCommand",
+                "TopologyFileUnreadable,EtcdHa.Commands.ImportEtcdTopologyCommand",
+            ],
             result.Errors.Select(e => e.FullyQualifiedErrorId).Order());
     }
 
@@ -142,7 +165,9 @@ public sealed class TopologyFileCommandTests : CommandTest
     public void A_name_with_brackets_is_literal_with_LiteralPath_or_a_piped_file()
     {
         Folder.Write("etcd[1].yaml", HandWritten);
-        Assert.Equal("PathNotFound,EtcdHa.Commands.ImportEtcdTopologyCommand", Assert.Single(Session.Invoke("Import-EtcdTopology './etcd[1].yaml'").Errors).FullyQualifiedErrorId);
+        Assert.Equal(
+            "PathNotFound,EtcdHa.Commands.ImportEtcdTopologyCommand",
+            Assert.Single(Session.Invoke("Import-EtcdTopology './etcd[1].yaml'").Errors).FullyQualifiedErrorId);
         Assert.Single(All<EtcdTopology>("Import-EtcdTopology -LiteralPath './etcd[1].yaml'"));
         Assert.Single(All<EtcdTopology>("$ExecutionContext.InvokeProvider.ChildItem.Get('.', $false) | Import-EtcdTopology"));
     }

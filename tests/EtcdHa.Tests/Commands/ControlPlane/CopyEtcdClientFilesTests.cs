@@ -51,18 +51,27 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     [InlineData("etc/pki")]
     [InlineData("/")]
     public void A_certificates_directory_that_is_relative_or_the_root_is_refused(string directory) =>
-        Refusal(Stage + $"$topology | Copy-EtcdClientFiles -SshTarget 192.0.2.10 -CertificatesDirectory '{directory}'", "HostPathInvalid", "CopyEtcdClientFiles");
+        Refusal(
+            Stage + $"$topology | Copy-EtcdClientFiles -SshTarget 192.0.2.10 -CertificatesDirectory '{directory}'",
+            "HostPathInvalid",
+            "CopyEtcdClientFiles");
 
     [Fact]
     public void Client_and_CertificatePath_together_are_refused() =>
-        Refusal(Stage + "$topology | Test-EtcdClusterHealth -Client ApiServer -CertificatePath ./x.crt -KeyPath ./x.key", "ClientParameterConflict", "TestEtcdClusterHealth");
+        Refusal(
+            Stage + "$topology | Test-EtcdClusterHealth -Client ApiServer -CertificatePath ./x.crt -KeyPath ./x.key",
+            "ClientParameterConflict",
+            "TestEtcdClusterHealth");
 
     [Fact]
     public void Client_ApiServer_requires_the_API_server_client_certificate()
     {
         Run(Stage);
         File.Delete(Folder["etcd-staging/infra0/pki/apiserver-etcd-client.key"]);
-        ErrorRecord error = Refusal("$topology | Test-EtcdClusterHealth -Client ApiServer -From ubuntu@192.0.2.10", "ClientCertificateMissing", "TestEtcdClusterHealth");
+        ErrorRecord error = Refusal(
+            "$topology | Test-EtcdClusterHealth -Client ApiServer -From ubuntu@192.0.2.10",
+            "ClientCertificateMissing",
+            "TestEtcdClusterHealth");
         Assert.Contains("apiserver-etcd-client.key", error.ErrorDetails.Message, StringComparison.Ordinal);
     }
 
@@ -70,15 +79,22 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     public void A_From_host_that_does_not_answer_gives_a_timeout_for_every_endpoint()
     {
         Run(Stage);
-        string silent = One<string>("$listener = [System.Net.Sockets.TcpListener]::new([ipaddress]::Loopback, 0); $listener.Start(); \"127.0.0.1:$($listener.LocalEndpoint.Port)\"");
+        string silent = One<string>(
+            "$listener = [System.Net.Sockets.TcpListener]::new([ipaddress]::Loopback, 0); $listener.Start(); "
+            + "\"127.0.0.1:$($listener.LocalEndpoint.Port)\"");
         try
         {
             Folder.WriteIdentity("id_rsa");
             Folder.Write("known_hosts", "");
-            Run("$target = New-EtcdSshTarget 127.0.0.1 -Port $listener.LocalEndpoint.Port -UserName admin -IdentityFile ./id_rsa -KnownHostsFile ./known_hosts -ConnectTimeout 10m");
-            EtcdEndpointHealth[] rows = All<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -From $target -Client ApiServer -CommandTimeout 1");
+            Run(
+                "$target = New-EtcdSshTarget 127.0.0.1 -Port $listener.LocalEndpoint.Port -UserName admin -IdentityFile ./id_rsa "
+                + "-KnownHostsFile ./known_hosts -ConnectTimeout 10m");
+            EtcdEndpointHealth[] rows =
+                All<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -From $target -Client ApiServer -CommandTimeout 1");
             Assert.Equal(3, rows.Length);
-            Assert.All(rows, row => Assert.Equal((false, $"context deadline exceeded (SSH connection to admin@{silent})", $"admin@{silent}"), (row.Healthy, row.Error, row.From)));
+            Assert.All(rows, row => Assert.Equal(
+                (false, $"context deadline exceeded (SSH connection to admin@{silent})", $"admin@{silent}"),
+                (row.Healthy, row.Error, row.From)));
         }
         finally
         {

@@ -35,7 +35,8 @@ public sealed class BadInputTests : CommandTest
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ExtraArg name=x", "ExtraArgConflict", "name")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-IdentityFile Env:/x", "PathNotFileSystem", "Env:/x")]
     [InlineData("@()", "", "TopologyHasNoMembers", "")]
-    public void Fault28_An_invalid_topology_is_refused_before_anything_is_written(string members, string arguments, string errorId, string named) =>
+    public void Fault28_An_invalid_topology_is_refused_before_anything_is_written(
+        string members, string arguments, string errorId, string named) =>
         Expect($"{members} | New-EtcdTopology {arguments}", errorId, "NewEtcdTopology", named);
 
     [Theory]
@@ -48,33 +49,45 @@ public sealed class BadInputTests : CommandTest
     [InlineData("Test-EtcdClusterHealth -From infra0")]
     public void A_command_that_connects_to_hosts_refuses_a_topology_on_loopback(string command)
     {
-        Run("$topology = New-EtcdTopology infra0=127.0.0.1 -KeyAlgorithm ECDSA-P256; $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
+        Run(
+            "$topology = New-EtcdTopology infra0=127.0.0.1 -KeyAlgorithm ECDSA-P256; "
+            + "$topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
 
         Assert.Equal(["MemberAddressLoopback"], Session.Invoke($"$topology | {command}").ErrorIds);
     }
 
     [Theory]
     [InlineData("Uninstall-EtcdMember", "MemberRequired", "UninstallEtcdMember", "infra0")]
-    public void A_removal_without_a_member_is_refused_before_any_host_is_contacted(string command, string errorId, string cmdlet, string named) =>
+    public void A_removal_without_a_member_is_refused_before_any_host_is_contacted(
+        string command, string errorId, string cmdlet, string named) =>
         Expect(
-            $"(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | {command} -Confirm:$false", errorId, cmdlet, named);
+            $"(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) "
+                + $"| New-EtcdTopology -WarningAction Ignore | {command} -Confirm:$false",
+            errorId,
+            cmdlet,
+            named);
 
     [Fact]
     public void Fault57_Changing_the_address_of_two_members_in_one_command_is_refused() => Expect(
-        "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | Set-EtcdMember -Address 192.0.2.9 -Confirm:$false",
+        "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) "
+            + "| New-EtcdTopology -WarningAction Ignore | Set-EtcdMember -Address 192.0.2.9 -Confirm:$false",
         "SingleMemberRequired", "SetEtcdMember", "infra0, infra1");
 
     [Fact]
     public void An_even_number_of_members_is_a_warning()
     {
-        ScriptResult result = Run("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 10.0.0.7) | New-EtcdTopology -KubernetesVersion v1.36.3");
+        ScriptResult result =
+            Run("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 10.0.0.7) | New-EtcdTopology -KubernetesVersion v1.36.3");
         Assert.Single(result.Output);
         Assert.Contains("2 members", Assert.Single(result.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_default_Kubernetes_version_is_a_warning()
-        => Assert.Contains("-KubernetesVersion", Assert.Single(Run("New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8").Warnings), StringComparison.Ordinal);
+        => Assert.Contains(
+            "-KubernetesVersion",
+            Assert.Single(Run("New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8").Warnings),
+            StringComparison.Ordinal);
 
     [Fact]
     public void An_invalid_member_can_be_caught_by_exception_type_with_ErrorAction_Stop()
@@ -101,7 +114,8 @@ public sealed class BadInputTests : CommandTest
     public void A_certificate_that_is_not_a_CA_is_refused()
     {
         Make(isCa: false, DateTimeOffset.UtcNow.AddDays(1));
-        ErrorRecord error = Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateNotCa", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
+        ErrorRecord error = Expect(
+            "Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateNotCa", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
         Assert.Equal(ErrorCategory.InvalidData, error.CategoryInfo.Category);
     }
 
@@ -109,7 +123,8 @@ public sealed class BadInputTests : CommandTest
     public void Fault13_An_expired_CA_is_refused()
     {
         Make(isCa: true, DateTimeOffset.UtcNow.AddMinutes(-1));
-        Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateExpired", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
+        Expect(
+            "Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateExpired", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
     }
 
     [Fact]
@@ -118,7 +133,11 @@ public sealed class BadInputTests : CommandTest
         Make(isCa: true, DateTimeOffset.UtcNow.AddDays(1));
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         Folder.Write("ca.key", other.ExportPkcs8PrivateKeyPem());
-        Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateKeyMismatch", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
+        Expect(
+            "Import-EtcdCertificateAuthority ./ca.crt ./ca.key",
+            "CertificateKeyMismatch",
+            "ImportEtcdCertificateAuthority",
+            Folder["ca.crt"]);
     }
 
     [Theory]
@@ -136,7 +155,8 @@ public sealed class BadInputTests : CommandTest
         Run(Stage);
         Make(isCa: true, DateTimeOffset.UtcNow.AddDays(1));
         Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CaAlreadyExists", "ImportEtcdCertificateAuthority", "ca.crt");
-        Assert.Equal(EtcdChange.Updated, One<EtcdCertificateAuthority>("Import-EtcdCertificateAuthority ./ca.crt ./ca.key -ReplaceCa").Status);
+        Assert.Equal(
+            EtcdChange.Updated, One<EtcdCertificateAuthority>("Import-EtcdCertificateAuthority ./ca.crt ./ca.key -ReplaceCa").Status);
     }
 
     [Theory]
@@ -163,7 +183,11 @@ public sealed class BadInputTests : CommandTest
 
     [Fact]
     public void The_health_check_names_the_missing_client_certificate_file() =>
-        Expect($"{Topology} | Test-EtcdClusterHealth", "ClientCertificateMissing", "TestEtcdClusterHealth", Folder["etcd-staging/pki/etcd/ca.crt"]);
+        Expect(
+            $"{Topology} | Test-EtcdClusterHealth",
+            "ClientCertificateMissing",
+            "TestEtcdClusterHealth",
+            Folder["etcd-staging/pki/etcd/ca.crt"]);
 
     [Theory]
     [InlineData("Test-EtcdClusterHealth -CaPath Env:/x", "PathNotFileSystem", "TestEtcdClusterHealth")]
@@ -185,7 +209,8 @@ public sealed class BadInputTests : CommandTest
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=mine", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isCa, false, 0, true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.DigitalSignature, true));
+        request.CertificateExtensions.Add(
+            new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.DigitalSignature, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-2), notAfter);
         Folder.Write("ca.crt", certificate.ExportCertificatePem() + "\n");

@@ -24,7 +24,10 @@ public sealed class ListTests
         [
             .. typeof(EtcdTopology).Assembly.GetExportedTypes().Where(type => !type.IsAbstract)
                 .SelectMany(type => type.GetProperties())
-                .Where(p => p.CanWrite && p.PropertyType.IsGenericType && p.PropertyType.GetGenericTypeDefinition() == typeof(IReadOnlyList<>)),
+                .Where(
+                    p => p.CanWrite
+                        && p.PropertyType.IsGenericType
+                        && p.PropertyType.GetGenericTypeDefinition() == typeof(IReadOnlyList<>)),
         ];
         Assert.NotEmpty(lists);
         Assert.All(lists, property =>

@@ -15,7 +15,8 @@ public sealed class NonInteractiveTests : CommandTest
         PwshResult result = Pwsh.Run(
             "-NonInteractive",
             "-Command",
-            $"Import-Module '{BuiltModule.Manifest}'; Set-Location '{Folder.Path}'; try {{ {WithoutSsh} | {call} }} catch {{ $_.FullyQualifiedErrorId; \"$_\" }}");
+            $"Import-Module '{BuiltModule.Manifest}'; Set-Location '{Folder.Path}'; "
+                + $"try {{ {WithoutSsh} | {call} }} catch {{ $_.FullyQualifiedErrorId; \"$_\" }}");
 
         Assert.Contains("ConfirmationUnavailable,", result.Output, StringComparison.Ordinal);
         Assert.Contains("-Confirm:$false", result.Output, StringComparison.Ordinal);

@@ -41,7 +41,8 @@ public sealed class PipelineContractTests : CommandTest
     // In the order of the kubeadm guide. They run with -WhatIf, so no host is contacted.
     private static readonly string[] ShouldProcessSteps =
     [
-        "Install-EtcdKubeletService", "Install-EtcdImage", "New-EtcdKubeadmConfig", "New-EtcdCertificateAuthority", "New-EtcdCertificateRequest", "New-EtcdCertificateSet",
+        "Install-EtcdKubeletService", "Install-EtcdImage", "New-EtcdKubeadmConfig", "New-EtcdCertificateAuthority",
+        "New-EtcdCertificateRequest", "New-EtcdCertificateSet",
         "Copy-EtcdMemberFiles", "Install-EtcdStaticPod", "New-EtcdStaticPodManifest", "Unlock-EtcdHost",
     ];
 
@@ -54,9 +55,11 @@ public sealed class PipelineContractTests : CommandTest
     }
 
     public static TheoryData<string> Results => [
-        nameof(EtcdKubeletService), nameof(EtcdHostImage), nameof(EtcdKubeadmConfig), nameof(EtcdCertificateSet), nameof(EtcdCertificateRequest),
+        nameof(EtcdKubeletService), nameof(EtcdHostImage), nameof(EtcdKubeadmConfig), nameof(EtcdCertificateSet),
+        nameof(EtcdCertificateRequest),
         nameof(EtcdMemberCertificate), nameof(EtcdMemberFiles), nameof(EtcdFileCheck), nameof(EtcdHostCheck),
-        nameof(EtcdStaticPod), nameof(EtcdEndpointHealth), nameof(EtcdStaticPodManifest), nameof(EtcdMemberIdentity), nameof(EtcdDifference), nameof(EtcdRunJournal),
+        nameof(EtcdStaticPod), nameof(EtcdEndpointHealth), nameof(EtcdStaticPodManifest), nameof(EtcdMemberIdentity),
+        nameof(EtcdDifference), nameof(EtcdRunJournal),
         nameof(EtcdCertificateStatus),
     ];
 
@@ -111,7 +114,15 @@ public sealed class PipelineContractTests : CommandTest
     [Fact]
     public void A_plan_binds_the_topology_and_selects_all_members()
     {
-        var plan = new EtcdPlan { Topology = _topology, StagingPath = Folder["elsewhere"], CreatedAt = default, Hosts = [], Steps = [], KeepsQuorum = true };
+        var plan = new EtcdPlan
+        {
+            Topology = _topology,
+            StagingPath = Folder["elsewhere"],
+            CreatedAt = default,
+            Hosts = [],
+            Steps = [],
+            KeepsQuorum = true,
+        };
         Session.Runspace.SessionStateProxy.SetVariable("result", plan);
         MemberWork[] work = All<MemberWork>("$result | Test-MemberWork");
         Assert.Equal(_topology.Members, work.Select(w => w.Member));
@@ -130,7 +141,8 @@ public sealed class PipelineContractTests : CommandTest
     public void A_piped_result_keeps_its_staging_path_when_the_location_changes()
     {
         // Install-EtcdKubeletService runs before the staging folder exists, and a script's $PWD may change before the next step.
-        Session.Runspace.SessionStateProxy.SetVariable("result", Result(nameof(EtcdKubeletService), _topology.Members[0], Folder["etcd-staging"]));
+        Session.Runspace.SessionStateProxy.SetVariable(
+            "result", Result(nameof(EtcdKubeletService), _topology.Members[0], Folder["etcd-staging"]));
         Directory.CreateDirectory(Folder["other"]);
         Session.Runspace.SessionStateProxy.Path.SetLocation(Folder["other"]);
         Assert.Equal(Folder["etcd-staging/infra0/kubeadmcfg.yaml"], One<EtcdKubeadmConfig>("$result | New-EtcdKubeadmConfig").Path);
@@ -188,7 +200,8 @@ public sealed class PipelineContractTests : CommandTest
     {
         const string other = "(New-EtcdMember infra0 10.0.1.6 | New-EtcdTopology)";
         Assert.Equal(4, Run($"$topology, {other} | Test-MemberWork").Output.Count);
-        ErrorRecord error = Refusal($"$topology, {other} | Test-StagedMemberWork", "StagingFolderShared", "Tests.Commands.TestStagedMemberWork");
+        ErrorRecord error =
+            Refusal($"$topology, {other} | Test-StagedMemberWork", "StagingFolderShared", "Tests.Commands.TestStagedMemberWork");
         Assert.Contains("infra0,infra1,infra2", error.ErrorDetails.Message, StringComparison.Ordinal);
     }
 
@@ -196,7 +209,9 @@ public sealed class PipelineContractTests : CommandTest
     public void Interleaved_results_of_two_clusters_keep_their_own_topology()
     {
         Run("$other = 0..2 | ForEach-Object { New-EtcdMember \"etcd$_\" \"10.0.1.$_\" } | New-EtcdTopology");
-        Run("$mixed = 0..2 | ForEach-Object { $topology | New-EtcdKubeadmConfig -StagingPath a -Member infra$_; $other | New-EtcdKubeadmConfig -StagingPath b -Member etcd$_ }");
+        Run(
+            "$mixed = 0..2 | ForEach-Object { $topology | New-EtcdKubeadmConfig -StagingPath a -Member infra$_; "
+            + "$other | New-EtcdKubeadmConfig -StagingPath b -Member etcd$_ }");
         EtcdKubeadmConfig[] again = All<EtcdKubeadmConfig>("$mixed | New-EtcdKubeadmConfig");
         Assert.Equal(6, again.Length);
         Assert.All(again, config => Assert.Contains(config.Member, config.Topology.Members));
@@ -205,24 +220,185 @@ public sealed class PipelineContractTests : CommandTest
 
     private static object Result(string type, EtcdTopology topology, EtcdMember member, string staging) => type switch
     {
-        nameof(EtcdKubeletService) => new EtcdKubeletService { Topology = topology, Member = member, StagingPath = staging, HostName = "h", Status = default, Steps = [], Duration = default, ConfigPath = "/c", DropInPath = "/d", ManifestDirectory = "/m", ActiveState = "active" },
-        nameof(EtcdHostImage) => new EtcdHostImage { Topology = topology, Member = member, StagingPath = staging, HostName = "h", Status = default, Steps = [], Duration = default, Image = "i", Tool = "crictl" },
-        nameof(EtcdKubeadmConfig) => new EtcdKubeadmConfig { Topology = topology, Member = member, StagingPath = staging, Path = "/p", ApiVersion = "v1beta4", Content = "", Status = default },
-        nameof(EtcdCertificateSet) => new EtcdCertificateSet { Topology = topology, Member = member, StagingPath = staging, Path = "/p", Certificates = [], Status = default },
-        nameof(EtcdCertificateRequest) => new EtcdCertificateRequest { Topology = topology, Member = member, StagingPath = staging, Name = "etcd/server", Path = "/p", KeyPath = "/k", Subject = "CN=x", KeyAlgorithm = default, Status = default },
+        nameof(EtcdKubeletService) => new EtcdKubeletService
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            HostName = "h",
+            Status = default,
+            Steps = [],
+            Duration = default,
+            ConfigPath = "/c",
+            DropInPath = "/d",
+            ManifestDirectory = "/m",
+            ActiveState = "active",
+        },
+        nameof(EtcdHostImage) => new EtcdHostImage
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            HostName = "h",
+            Status = default,
+            Steps = [],
+            Duration = default,
+            Image = "i",
+            Tool = "crictl",
+        },
+        nameof(EtcdKubeadmConfig) => new EtcdKubeadmConfig
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            Path = "/p",
+            ApiVersion = "v1beta4",
+            Content = "",
+            Status = default,
+        },
+        nameof(EtcdCertificateSet) => new EtcdCertificateSet
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            Path = "/p",
+            Certificates = [],
+            Status = default,
+        },
+        nameof(EtcdCertificateRequest) => new EtcdCertificateRequest
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            Name = "etcd/server",
+            Path = "/p",
+            KeyPath = "/k",
+            Subject = "CN=x",
+            KeyAlgorithm = default,
+            Status = default,
+        },
         nameof(EtcdMemberCertificate) => new EtcdMemberCertificate(
-            new EtcdCertificate { Name = "etcd/server", Path = "/p", Subject = "CN=x", SerialNumber = "01", NotBefore = default, NotAfter = default, Sha256 = "", Status = default },
+            new EtcdCertificate
+            {
+                Name = "etcd/server",
+                Path = "/p",
+                Subject = "CN=x",
+                SerialNumber = "01",
+                NotBefore = default,
+                NotAfter = default,
+                Sha256 = "",
+                Status = default,
+            },
             topology, member, staging),
-        nameof(EtcdMemberFiles) => new EtcdMemberFiles { Topology = topology, Member = member, StagingPath = staging, HostName = "h", Status = default, Steps = [], Duration = default, IncludesCaKey = false },
-        nameof(EtcdHostCheck) => new EtcdHostCheck { Topology = topology, Member = member, StagingPath = staging, HostName = "h", Check = EtcdHostCheckKind.Port, Severity = EtcdCheckSeverity.Passed, Finding = "free" },
-        nameof(EtcdFileCheck) => new EtcdFileCheck { Topology = topology, Member = member, StagingPath = staging, HostName = "h", Path = "/p", IsExpected = true, Passed = true },
-        nameof(EtcdStaticPod) => new EtcdStaticPod { Topology = topology, Member = member, StagingPath = staging, HostName = "h", Status = default, Steps = [], Duration = default, Generator = default, Path = "/p", Image = "i" },
-        nameof(EtcdStaticPodManifest) => new EtcdStaticPodManifest { Topology = topology, Member = member, StagingPath = staging, Path = "/p", Image = "i", Sha256 = "", Content = "", Status = default },
-        nameof(EtcdMemberIdentity) => new EtcdMemberIdentity { Topology = topology, Member = member, StagingPath = staging, PeerUrl = "p", ClientUrl = "c", MetricsUrl = "m", Image = "i" },
-        nameof(EtcdRunJournal) => new EtcdRunJournal { Topology = topology, Member = member, StagingPath = staging, HostName = "h", RunId = "r", Owner = "o", ProcessId = 1, Command = "c", Cluster = "c", State = default, StartedAt = default, Steps = [] },
-        nameof(EtcdEndpointHealth) => new EtcdEndpointHealth { Topology = topology, Member = member, StagingPath = staging, Endpoint = "e", Healthy = true, Took = default },
-        nameof(EtcdDifference) => new EtcdDifference { Topology = topology, Member = member, StagingPath = staging, HostName = "h", Kind = default, Target = "/p", Expected = "a", Actual = "b" },
-        nameof(EtcdCertificateStatus) => new EtcdCertificateStatus { Topology = topology, Member = member, StagingPath = staging, Source = default, Name = "etcd/server", Path = "/p" },
+        nameof(EtcdMemberFiles) => new EtcdMemberFiles
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            HostName = "h",
+            Status = default,
+            Steps = [],
+            Duration = default,
+            IncludesCaKey = false,
+        },
+        nameof(EtcdHostCheck) => new EtcdHostCheck
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            HostName = "h",
+            Check = EtcdHostCheckKind.Port,
+            Severity = EtcdCheckSeverity.Passed,
+            Finding = "free",
+        },
+        nameof(EtcdFileCheck) => new EtcdFileCheck
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            HostName = "h",
+            Path = "/p",
+            IsExpected = true,
+            Passed = true,
+        },
+        nameof(EtcdStaticPod) => new EtcdStaticPod
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            HostName = "h",
+            Status = default,
+            Steps = [],
+            Duration = default,
+            Generator = default,
+            Path = "/p",
+            Image = "i",
+        },
+        nameof(EtcdStaticPodManifest) => new EtcdStaticPodManifest
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            Path = "/p",
+            Image = "i",
+            Sha256 = "",
+            Content = "",
+            Status = default,
+        },
+        nameof(EtcdMemberIdentity) => new EtcdMemberIdentity
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            PeerUrl = "p",
+            ClientUrl = "c",
+            MetricsUrl = "m",
+            Image = "i",
+        },
+        nameof(EtcdRunJournal) => new EtcdRunJournal
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            HostName = "h",
+            RunId = "r",
+            Owner = "o",
+            ProcessId = 1,
+            Command = "c",
+            Cluster = "c",
+            State = default,
+            StartedAt = default,
+            Steps = [],
+        },
+        nameof(EtcdEndpointHealth) => new EtcdEndpointHealth
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            Endpoint = "e",
+            Healthy = true,
+            Took = default,
+        },
+        nameof(EtcdDifference) => new EtcdDifference
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            HostName = "h",
+            Kind = default,
+            Target = "/p",
+            Expected = "a",
+            Actual = "b",
+        },
+        nameof(EtcdCertificateStatus) => new EtcdCertificateStatus
+        {
+            Topology = topology,
+            Member = member,
+            StagingPath = staging,
+            Source = default,
+            Name = "etcd/server",
+            Path = "/p",
+        },
         _ => throw new ArgumentOutOfRangeException(nameof(type)),
     };
 

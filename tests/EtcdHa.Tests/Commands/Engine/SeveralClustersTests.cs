@@ -36,7 +36,8 @@ public sealed class SeveralClustersTests() : CommandTest(typeof(TestClusterWorkC
 
     [Fact]
     public void Each_cluster_is_processed_with_its_own_members()
-        => Assert.Equal(["one0,one2", "two0,two2", "True"], Run(Two + "$one, $two | Test-ClusterWork -Member *[02]").Output.Select(o => o.ToString()));
+        => Assert.Equal(
+            ["one0,one2", "two0,two2", "True"], Run(Two + "$one, $two | Test-ClusterWork -Member *[02]").Output.Select(o => o.ToString()));
 
     [Fact]
     public void An_error_in_one_cluster_does_not_stop_the_others()

@@ -10,7 +10,9 @@ public sealed class StopAndSecretsTests : CommandTest
     public void Ctrl_C_during_key_generation_returns_at_once_and_leaves_no_partial_certificate_set()
     {
         Run($"$null = {Topology} | New-EtcdCertificateAuthority");
-        Run("$topology = 0..6 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology -KeyAlgorithm RSA-3072");
+        Run(
+            "$topology = 0..6 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } "
+            + "| New-EtcdTopology -KeyAlgorithm RSA-3072");
         using PowerShell shell = Session.Create("$topology | New-EtcdCertificateSet");
         IAsyncResult running = shell.BeginInvoke();
         Assert.False(running.AsyncWaitHandle.WaitOne(200));
@@ -46,14 +48,21 @@ public sealed class StopAndSecretsTests : CommandTest
         foreach (ScriptResult result in scripts.Select(Session.Invoke))
         {
             result.RequireNoErrors();
-            shown.AddRange(result.Output.SelectMany(o => o.BaseObject.GetType().GetProperties().Where(p => p.GetIndexParameters().Length == 0).Select(p => $"{p.Name}={p.GetValue(o.BaseObject)}").Append(o.ToString())));
+            shown.AddRange(result.Output.SelectMany(o => o.BaseObject.GetType().GetProperties()
+                .Where(p => p.GetIndexParameters().Length == 0)
+                .Select(p => $"{p.Name}={p.GetValue(o.BaseObject)}").Append(o.ToString())));
             shown.AddRange([.. result.Verbose, .. result.Debug, .. result.Warnings, .. result.Information.Select(i => $"{i.MessageData}")]);
         }
 
         shown.AddRange(Session.Host.Lines);
-        Assert.Contains(shown, text => text.Contains("server.key", StringComparison.Ordinal) || text.Contains("server.crt", StringComparison.Ordinal));
-        string[] secrets = [.. Directory.EnumerateFiles(Folder["etcd-staging"], "*.key", SearchOption.AllDirectories).SelectMany(f => File.ReadAllLines(f)).Where(l => l.Length > 30)];
+        Assert.Contains(
+            shown, text => text.Contains("server.key", StringComparison.Ordinal) || text.Contains("server.crt", StringComparison.Ordinal));
+        string[] secrets = [.. Directory.EnumerateFiles(Folder["etcd-staging"], "*.key", SearchOption.AllDirectories)
+            .SelectMany(f => File.ReadAllLines(f))
+            .Where(l => l.Length > 30)];
         Assert.NotEmpty(secrets);
-        Assert.DoesNotContain(shown, text => text.Contains("PRIVATE KEY", StringComparison.Ordinal) || secrets.Any(s => text.Contains(s, StringComparison.Ordinal)));
+        Assert.DoesNotContain(
+            shown,
+            text => text.Contains("PRIVATE KEY", StringComparison.Ordinal) || secrets.Any(s => text.Contains(s, StringComparison.Ordinal)));
     }
 }

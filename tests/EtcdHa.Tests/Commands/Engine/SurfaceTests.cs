@@ -48,7 +48,9 @@ public sealed class SurfaceTests : CommandTest
     // These three take the file that they write, check or import as their first argument.
     [Fact]
     public void The_topology_is_the_first_argument_everywhere() => Assert.All(
-        Parameters.Where(p => p.Parameter.Name == "Topology" && p.Cmdlet is not ("Export-EtcdTopology" or "Test-EtcdSnapshot" or "Import-EtcdCertificateAuthority")),
+        Parameters.Where(
+            p => p.Parameter.Name == "Topology"
+                && p.Cmdlet is not ("Export-EtcdTopology" or "Test-EtcdSnapshot" or "Import-EtcdCertificateAuthority")),
         p => Assert.Contains(p.Parameter.ParameterSets.Values, set => set.Position == 0));
 
     [Theory]
@@ -59,7 +61,8 @@ public sealed class SurfaceTests : CommandTest
     public void A_second_argument_follows_a_topology_path_an_object_or_the_pipe(string cmdlet, string argument, string shown)
     {
         Run(Exported);
-        foreach (string call in (string[])[$"{cmdlet} ./etcd.yaml", $"{cmdlet} $topology", $"$topology | {cmdlet}", $"'./etcd.yaml' | {cmdlet}"])
+        foreach (string call in
+            (string[])[$"{cmdlet} ./etcd.yaml", $"{cmdlet} $topology", $"$topology | {cmdlet}", $"'./etcd.yaml' | {cmdlet}"])
         {
             int before = Session.Host.Lines.Count;
             Run($"{call} {argument} -WhatIf");
@@ -125,7 +128,9 @@ public sealed class SurfaceTests : CommandTest
     [Fact]
     public void A_backup_pipes_into_a_restore_and_two_backups_are_refused()
     {
-        Run(Exported + "$null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet; 'a.db', 'b.db' | ForEach-Object { Set-Content $_ x }");
+        Run(
+            Exported
+            + "$null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet; 'a.db', 'b.db' | ForEach-Object { Set-Content $_ x }");
         Session.Runspace.SessionStateProxy.SetVariable("backups", (EtcdBackup[])[BackupAt("a.db"), BackupAt("b.db")]);
         const string Restore = "Restore-EtcdCluster ./etcd.yaml -ClusterName infra0,infra1,infra2 -Confirm:$false";
 
@@ -134,14 +139,17 @@ public sealed class SurfaceTests : CommandTest
         Assert.Equal(["RestoreSourceAmbiguous"], Session.Invoke($"$backups | {Restore}").ErrorIds);
 
         Session.Runspace.SessionStateProxy.SetVariable("saved", BackupAt("a.db") with { Topology = One<EtcdTopology>(WithoutSsh) });
-        Assert.Equal(["RestoreTopologyRequired"], Session.Invoke("$saved | Restore-EtcdCluster -ClusterName x -Destination ./new -Confirm:$false").ErrorIds);
+        Assert.Equal(
+            ["RestoreTopologyRequired"],
+            Session.Invoke("$saved | Restore-EtcdCluster -ClusterName x -Destination ./new -Confirm:$false").ErrorIds);
     }
 
     [Fact]
     public void An_advisory_is_not_repeated_by_every_command()
     {
         ScriptResult result = Run(
-            $"{Topology} -KubernetesVersion v1.32.0 | Export-EtcdTopology ./etcd.yaml; Import-EtcdTopology ./etcd.yaml; New-EtcdKubeadmConfig ./etcd.yaml");
+            $"{Topology} -KubernetesVersion v1.32.0 | Export-EtcdTopology ./etcd.yaml; Import-EtcdTopology ./etcd.yaml; "
+            + $"New-EtcdKubeadmConfig ./etcd.yaml");
         Assert.Empty(result.Warnings);
         Assert.Empty(Session.Host.Lines);
     }
@@ -175,6 +183,13 @@ public sealed class SurfaceTests : CommandTest
     private EtcdBackup BackupAt(string name)
     {
         string path = Path.Combine(Folder.Path, name);
-        return new() { Path = path, Cluster = "prod", Time = DateTimeOffset.UtcNow, Source = "infra0", Snapshot = One<EtcdSnapshot>($"Test-EtcdSnapshot '{path}'") };
+        return new()
+        {
+            Path = path,
+            Cluster = "prod",
+            Time = DateTimeOffset.UtcNow,
+            Source = "infra0",
+            Snapshot = One<EtcdSnapshot>($"Test-EtcdSnapshot '{path}'"),
+        };
     }
 }

@@ -7,7 +7,9 @@ namespace EtcdHa.Tests.Commands;
 public sealed class WhatIfTests : CommandTest
 {
     // Nothing listens on these ports, so a step that needed a connection would fail.
-    private const string Unreachable = "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology;";
+    private const string Unreachable =
+        "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } "
+        + "| New-EtcdTopology;";
 
     public static TheoryData<string, string, string> LocalSteps => new()
     {
@@ -21,7 +23,11 @@ public sealed class WhatIfTests : CommandTest
         { "@() | Export-EtcdStatus -Format Json -Path ./status.json", "status.json", "Write the status" },
         { "$topology | New-EtcdStaticPodManifest", "infra1", "Write etcd.yaml" },
         { "$topology | New-EtcdExternalConfig ./kubeadm-config.yaml", "kubeadm-config.yaml", "Write etcd.external" },
-        { "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key", "etcd-staging", "Import the certificate authority" },
+        {
+            "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key",
+            "etcd-staging",
+            "Import the certificate authority",
+        },
         { "Protect-EtcdSnapshot ./other/pki/etcd/ca.crt -CertificatePath ./other/pki/etcd/ca.crt", "ca.crt.cms", "Encrypt the snapshot" },
         { "Unprotect-EtcdSnapshot ./other/pki/etcd/ca.crt -KeyPath ./other/pki/etcd/ca.key", "ca.crt.db", "Decrypt the snapshot" },
         { "Remove-EtcdBackup ./other -KeepLast 1", ".old.cluster.part", "Remove the files of an interrupted backup" },
@@ -47,7 +53,9 @@ public sealed class WhatIfTests : CommandTest
     [MemberData(nameof(LocalSteps))]
     public void WhatIf_on_a_local_step_describes_the_change_and_writes_nothing(string step, string target, string effect)
     {
-        Run($"$topology = {Topology}; $null = $topology | New-EtcdCertificateSet -StagingPath other; (New-Item -ItemType Directory ./other/.old.cluster.part).LastWriteTime = '2020-01-01'");
+        Run(
+            $"$topology = {Topology}; $null = $topology | New-EtcdCertificateSet -StagingPath other; "
+            + $"(New-Item -ItemType Directory ./other/.old.cluster.part).LastWriteTime = '2020-01-01'");
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run(step + " -WhatIf").Output);
         string line = Session.Host.Lines.First(l => l.Contains(target, StringComparison.Ordinal));
@@ -64,7 +72,8 @@ public sealed class WhatIfTests : CommandTest
         Assert.Empty(Run($"$topology | {step} -WhatIf").Output);
         Assert.All(new[] { 0, 1, 2 }, i =>
         {
-            string line = Assert.Single(Session.Host.Lines, l => l.Contains($"infra{i} (ubuntu@127.0.0.1:{i + 1})", StringComparison.Ordinal));
+            string line = Assert.Single(
+                Session.Host.Lines, l => l.Contains($"infra{i} (ubuntu@127.0.0.1:{i + 1})", StringComparison.Ordinal));
             Assert.Contains(effect, line, StringComparison.Ordinal);
         });
         Assert.Equal(before, Folder.Tree());
@@ -74,11 +83,20 @@ public sealed class WhatIfTests : CommandTest
     [Fact]
     public void Every_cmdlet_with_WhatIf_is_tested_here_or_in_the_lab()
     {
-        string[] inspecting = ["Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster", "Install-EtcdCluster", "Move-EtcdCluster", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember", "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot", "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority", "Update-EtcdCluster", "Update-EtcdExternalConfig"];
+        string[] inspecting =
+        [
+            "Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster",
+            "Install-EtcdCluster", "Move-EtcdCluster", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember",
+            "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot",
+            "Uninstall-EtcdCluster", "Uninstall-EtcdMember", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority",
+            "Update-EtcdCluster", "Update-EtcdExternalConfig",
+        ];
         IEnumerable<string> steps = LocalSteps.Select(row => row.Data.Item1).Concat(RemoteSteps.Select(row => row.Data.Item1));
-        string[] withWhatIf = All<string>("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name");
+        string[] withWhatIf =
+            All<string>("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name");
         Assert.Equal(
-            steps.Select(step => Regex.Match(step, @"[A-Z][a-z]+-Etcd\w+").Value).Concat(inspecting).Distinct().Order(StringComparer.Ordinal),
+            steps.Select(step => Regex.Match(step, @"[A-Z][a-z]+-Etcd\w+").Value).Concat(inspecting).Distinct()
+                .Order(StringComparer.Ordinal),
             withWhatIf.Order(StringComparer.Ordinal));
     }
 
@@ -102,7 +120,9 @@ public sealed class WhatIfTests : CommandTest
     [Fact]
     public void A_missing_identity_file_is_an_error_for_its_host_and_WhatIf_lists_the_other_hosts()
     {
-        Run("$topology = (New-EtcdMember infra0 192.0.2.6 -SshTarget (New-EtcdSshTarget 192.0.2.6 -IdentityFile ./missing)), (New-EtcdMember infra1 192.0.2.7), (New-EtcdMember infra2 192.0.2.8) | New-EtcdTopology");
+        Run(
+            "$topology = (New-EtcdMember infra0 192.0.2.6 -SshTarget (New-EtcdSshTarget 192.0.2.6 -IdentityFile ./missing)), "
+            + "(New-EtcdMember infra1 192.0.2.7), (New-EtcdMember infra2 192.0.2.8) | New-EtcdTopology");
         ScriptResult result = Session.Invoke("$topology | Install-EtcdKubeletService -WhatIf");
         Assert.Null(result.Terminating);
         ErrorRecord error = Assert.Single(result.Errors);

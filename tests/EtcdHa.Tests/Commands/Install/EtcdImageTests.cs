@@ -17,14 +17,18 @@ public sealed class EtcdImageTests : CommandTest
     }
 
     [Fact]
-    public void The_default_is_the_image_of_the_newest_Kubernetes_version() => Assert.Equal("registry.k8s.io/etcd:3.6.8-0", One<EtcdImageReference>("Get-EtcdImage").ToString());
+    public void The_default_is_the_image_of_the_newest_Kubernetes_version()
+        => Assert.Equal("registry.k8s.io/etcd:3.6.8-0", One<EtcdImageReference>("Get-EtcdImage").ToString());
 
     [Fact]
     public void The_image_comes_from_a_piped_topology_or_result()
     {
-        const string topology = "$topology = New-EtcdMember infra0 10.0.0.6 | New-EtcdTopology -ImageRepository mirror.example.com/etcd-io -ImageTag v3.7.0; ";
+        const string topology =
+            "$topology = New-EtcdMember infra0 10.0.0.6 | New-EtcdTopology -ImageRepository mirror.example.com/etcd-io -ImageTag v3.7.0; ";
 
-        Assert.Equal("mirror.example.com/etcd-io/etcd:v3.7.0", One<EtcdImageReference>(topology + "$topology | Get-EtcdImage -ImageRepository other.example.com").Image);
+        Assert.Equal(
+            "mirror.example.com/etcd-io/etcd:v3.7.0",
+            One<EtcdImageReference>(topology + "$topology | Get-EtcdImage -ImageRepository other.example.com").Image);
         Assert.Equal("3.7.0", One<EtcdImageReference>("$topology | New-EtcdKubeadmConfig | Get-EtcdImage").EtcdVersion);
     }
 

@@ -41,7 +41,8 @@ public sealed class GuidePipelineTests : CommandTest
     [InlineData("Test-EtcdClusterHealth")]
     [InlineData("Test-EtcdMemberFiles")]
     [InlineData("Test-EtcdQuorum")]
-    public void A_Test_cmdlet_that_receives_no_member_returns_false(string test) => Assert.Equal([false], All<bool>($"@() | {test} -Quiet"));
+    public void A_Test_cmdlet_that_receives_no_member_returns_false(string test)
+        => Assert.Equal([false], All<bool>($"@() | {test} -Quiet"));
 
     [Fact]
     public void Only_cmdlets_that_change_nothing_default_to_the_topology_file_in_the_current_location()

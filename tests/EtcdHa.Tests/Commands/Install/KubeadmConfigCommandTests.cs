@@ -13,7 +13,9 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [InlineData("v1.36.3", "v1beta4")]
     public void The_API_version_follows_the_Kubernetes_version_and_the_files_can_be_imported_again(string version, string api)
     {
-        Run($"$topology = {GuideTopology} -KubernetesVersion {version} -HealthCheckTimeout 10m; $configs = $topology | New-EtcdKubeadmConfig -StagingPath ./a");
+        Run(
+            $"$topology = {GuideTopology} -KubernetesVersion {version} -HealthCheckTimeout 10m; "
+            + $"$configs = $topology | New-EtcdKubeadmConfig -StagingPath ./a");
         Assert.Equal(api, One<string>("$configs[0].ApiVersion"));
         Assert.Equal(api, One<string>("$topology.KubeadmApiVersion"));
 
@@ -38,15 +40,23 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [Fact]
     public void ClusterConfigurationOnly_omits_InitConfiguration_and_is_refused_for_new_versions()
     {
-        Assert.DoesNotContain("InitConfiguration", One<string>($"({GuideTopology} -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -Member infra0 -ClusterConfigurationOnly).Content"), StringComparison.Ordinal);
-        Refusal($"{GuideTopology} | New-EtcdKubeadmConfig -StagingPath ./none -ClusterConfigurationOnly", "ClusterConfigurationOnlyUnsupported", "NewEtcdKubeadmConfig");
+        Assert.DoesNotContain(
+            "InitConfiguration",
+            One<string>(
+                $"({GuideTopology} -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -Member infra0 -ClusterConfigurationOnly).Content"),
+            StringComparison.Ordinal);
+        Refusal(
+            $"{GuideTopology} | New-EtcdKubeadmConfig -StagingPath ./none -ClusterConfigurationOnly",
+            "ClusterConfigurationOnlyUnsupported",
+            "NewEtcdKubeadmConfig");
         Assert.False(Directory.Exists(Folder["none"]));
     }
 
     [Fact]
     public void A_misspelt_field_is_an_error_with_its_line_and_column()
     {
-        Folder.Write("a.yaml", "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\netcd:\n  local:\n    serverCertSans: [10.0.0.6]\n");
+        Folder.Write(
+            "a.yaml", "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\netcd:\n  local:\n    serverCertSans: [10.0.0.6]\n");
 
         ErrorRecord error = Refusal("Import-EtcdKubeadmConfig ./a.yaml", "TopologyFileFieldUnknown", "ImportEtcdKubeadmConfig");
 
@@ -59,14 +69,18 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     {
         Run($"$null = {GuideTopology} | New-EtcdKubeadmConfig");
 
-        Refusal("Import-EtcdKubeadmConfig ./etcd-staging/infra0/kubeadmcfg.yaml, ./etcd-staging/infra9/kubeadmcfg.yaml", "PathNotFound", "ImportEtcdKubeadmConfig");
+        Refusal(
+            "Import-EtcdKubeadmConfig ./etcd-staging/infra0/kubeadmcfg.yaml, ./etcd-staging/infra9/kubeadmcfg.yaml",
+            "PathNotFound",
+            "ImportEtcdKubeadmConfig");
         Refusal("Import-EtcdKubeadmConfig ./etcd-staging/infra0", "TopologyFileUnreadable", "ImportEtcdKubeadmConfig");
     }
 
     [Fact]
     public void ExtraEnv_accepts_text_or_a_hashtable_with_a_field_path()
     {
-        EtcdTopology topology = One<EtcdTopology>($"{GuideTopology} -ExtraEnv GOMAXPROCS=2, @{{ Name = 'POD_IP'; FieldPath = 'status.podIP' }}");
+        EtcdTopology topology =
+            One<EtcdTopology>($"{GuideTopology} -ExtraEnv GOMAXPROCS=2, @{{ Name = 'POD_IP'; FieldPath = 'status.podIP' }}");
 
         Assert.Equal([new("GOMAXPROCS", "2"), new() { Name = "POD_IP", FieldPath = "status.podIP" }], topology.ExtraEnvs);
     }
@@ -74,15 +88,20 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [Fact]
     public void The_external_config_is_returned_as_text_and_is_written_to_a_file_if_a_path_is_given()
     {
-        Run($"$topology = {GuideTopology}; $text = $topology | New-EtcdExternalConfig; $file = $topology | New-EtcdExternalConfig ./kubeadm-config.yaml");
+        Run(
+            $"$topology = {GuideTopology}; $text = $topology | New-EtcdExternalConfig; "
+            + $"$file = $topology | New-EtcdExternalConfig ./kubeadm-config.yaml");
 
         string text = One<string>("$text.Content");
         Assert.Contains("    external:\n        endpoints:\n        - https://10.0.0.6:2379\n", text, StringComparison.Ordinal);
         Assert.Equal(text, File.ReadAllText(Folder["kubeadm-config.yaml"]));
         Assert.Equal(EtcdChange.Created, One<EtcdExternalConfig>("$file").Status);
         Assert.Equal(EtcdChange.Unchanged, One<EtcdExternalConfig>("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml").Status);
-        Refusal("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml -ApiVersion v1beta3", "FileAlreadyExists", "NewEtcdExternalConfig");
-        Assert.Equal(EtcdChange.Updated, One<EtcdExternalConfig>("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml -ApiVersion v1beta3 -Force").Status);
+        Refusal(
+            "$topology | New-EtcdExternalConfig ./kubeadm-config.yaml -ApiVersion v1beta3", "FileAlreadyExists", "NewEtcdExternalConfig");
+        Assert.Equal(
+            EtcdChange.Updated,
+            One<EtcdExternalConfig>("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml -ApiVersion v1beta3 -Force").Status);
     }
 
     [Theory]
@@ -90,7 +109,8 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [InlineData("-KubernetesVersion v1.33.4", "-KubernetesVersion v1.34.3", 0, 1)]
     [InlineData("-KubernetesVersion v1.33.4", "-KubernetesVersion v1.34.0", 0, 0)]
     [InlineData("-KubernetesVersion v1.34.3 -ImageTag 3.5.24-0", "", 0, 0)]
-    public void An_etcd_that_kubeadm_would_refuse_is_a_warning_with_the_upgrade_command(string topology, string config, int ofTopology, int ofConfig)
+    public void An_etcd_that_kubeadm_would_refuse_is_a_warning_with_the_upgrade_command(
+        string topology, string config, int ofTopology, int ofConfig)
     {
         Run($"$null = {GuideTopology} {topology} -WarningVariable first | New-EtcdExternalConfig {config} -WarningVariable second");
 
@@ -105,5 +125,8 @@ public sealed class KubeadmConfigCommandTests : CommandTest
 
     [Fact]
     public void An_external_config_for_an_unsupported_Kubernetes_version_is_refused() =>
-        Refusal($"{GuideTopology} | New-EtcdExternalConfig -KubernetesVersion v1.20.2", "ExternalConfigApiVersionUnsupported", "NewEtcdExternalConfig");
+        Refusal(
+            $"{GuideTopology} | New-EtcdExternalConfig -KubernetesVersion v1.20.2",
+            "ExternalConfigApiVersionUnsupported",
+            "NewEtcdExternalConfig");
 }

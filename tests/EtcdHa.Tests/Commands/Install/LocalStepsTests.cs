@@ -13,7 +13,10 @@ public sealed class LocalStepsTests : CommandTest
         {
             $"{m}/.kubeadmcfg.yaml.orig",
             $"{m}/kubeadmcfg.yaml", $"{m}/pki/apiserver-etcd-client.crt", $"{m}/pki/apiserver-etcd-client.key", $"{m}/pki/etcd/ca.crt",
-            $"{m}/pki/etcd/healthcheck-client.crt", $"{m}/pki/etcd/healthcheck-client.key", $"{m}/pki/etcd/peer.crt", $"{m}/pki/etcd/peer.key",
+            $"{m}/pki/etcd/healthcheck-client.crt",
+            $"{m}/pki/etcd/healthcheck-client.key",
+            $"{m}/pki/etcd/peer.crt",
+            $"{m}/pki/etcd/peer.key",
             $"{m}/pki/etcd/server.crt", $"{m}/pki/etcd/server.key",
         }),
         "pki/etcd/ca.crt", "pki/etcd/ca.key", "topology.yaml", ".topology.yaml.orig",
@@ -29,7 +32,8 @@ public sealed class LocalStepsTests : CommandTest
             """);
         Assert.Equal(["infra0", "infra1", "infra2"], sets.Select(s => s.Member.Name));
         Assert.All(sets, s => Assert.Equal(EtcdChange.Created, s.Status));
-        Assert.All(sets, s => Assert.Equal(EtcdKeyAlgorithm.EcdsaP256, Assert.Single(s.Certificates.Select(c => c.KeyAlgorithm).Distinct())));
+        Assert.All(
+            sets, s => Assert.Equal(EtcdKeyAlgorithm.EcdsaP256, Assert.Single(s.Certificates.Select(c => c.KeyAlgorithm).Distinct())));
         Assert.Equal(StagedFiles.Append(".gitignore").Order(StringComparer.Ordinal), Files());
     }
 
@@ -37,7 +41,8 @@ public sealed class LocalStepsTests : CommandTest
     public void Empty_table_cells_give_the_default_member_settings()
     {
         EtcdMember member = One<EtcdMember>(
-            "[pscustomobject] @{ Name = 'infra0'; Address = '10.0.0.6'; SshTarget = ''; ClientPort = ''; PeerPort = ' '; MetricsPort = ''; ServerCertSan = ''; PeerCertSan = '' } | New-EtcdMember");
+            "[pscustomobject] @{ Name = 'infra0'; Address = '10.0.0.6'; SshTarget = ''; ClientPort = ''; PeerPort = ' '; MetricsPort = ''; "
+            + "ServerCertSan = ''; PeerCertSan = '' } | New-EtcdMember");
         Assert.Null(member.SshTarget);
         Assert.Null(member.ClientPort);
         Assert.Null(member.PeerPort);
@@ -50,7 +55,8 @@ public sealed class LocalStepsTests : CommandTest
     public void Filled_table_cells_set_the_member_settings()
     {
         EtcdMember member = One<EtcdMember>(
-            "[pscustomobject] @{ Name = 'infra0'; IPAddress = '10.0.0.6'; SshTarget = 'ubuntu@gate:2222'; ClientPort = '12379'; ServerCertSan = 'a.example.com' } | New-EtcdMember");
+            "[pscustomobject] @{ Name = 'infra0'; IPAddress = '10.0.0.6'; SshTarget = 'ubuntu@gate:2222'; ClientPort = '12379'; "
+            + "ServerCertSan = 'a.example.com' } | New-EtcdMember");
         Assert.Equal("ubuntu@gate:2222", member.SshTarget!.ToString());
         Assert.Equal(12379, member.ClientPort);
         Assert.Equal(["a.example.com"], member.ServerCertSans);
@@ -61,7 +67,9 @@ public sealed class LocalStepsTests : CommandTest
     {
         Run(Stage);
         IReadOnlyList<string> before = Folder.Tree();
-        Run("$configs = $topology | New-EtcdKubeadmConfig; $ca = $configs | New-EtcdCertificateAuthority; $sets = $configs | New-EtcdCertificateSet");
+        Run(
+            "$configs = $topology | New-EtcdKubeadmConfig; $ca = $configs | New-EtcdCertificateAuthority; "
+            + "$sets = $configs | New-EtcdCertificateSet");
         Assert.Equal(
             Enumerable.Repeat(EtcdChange.Unchanged, 7), All<EtcdChange>("$configs.Status; $ca.Status; $sets.Status"));
         Assert.Equal(before, Folder.Tree());
@@ -82,7 +90,8 @@ public sealed class LocalStepsTests : CommandTest
     }
 
     [Fact]
-    public void Two_new_topologies_have_different_tokens() => Assert.Equal(2, All<string>($"({Topology}).InitialClusterToken; ({Topology}).InitialClusterToken").Distinct().Count());
+    public void Two_new_topologies_have_different_tokens()
+        => Assert.Equal(2, All<string>($"({Topology}).InitialClusterToken; ({Topology}).InitialClusterToken").Distinct().Count());
 
     [Theory]
     [InlineData("-InitialClusterToken other")]
@@ -91,7 +100,8 @@ public sealed class LocalStepsTests : CommandTest
     {
         Run(Topology + " -InitialClusterToken mine | New-EtcdKubeadmConfig");
         IReadOnlyList<string> before = Folder.Tree();
-        ErrorRecord error = Refusal($"{Topology} {token} -WarningAction Ignore | New-EtcdKubeadmConfig", "StagingTokenMismatch", "NewEtcdKubeadmConfig");
+        ErrorRecord error =
+            Refusal($"{Topology} {token} -WarningAction Ignore | New-EtcdKubeadmConfig", "StagingTokenMismatch", "NewEtcdKubeadmConfig");
         Assert.Contains("token mine,", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Equal(Folder["etcd-staging"], error.TargetObject);
         Assert.Equal(before, Folder.Tree());
@@ -102,21 +112,30 @@ public sealed class LocalStepsTests : CommandTest
     {
         Run(Stage);
         IReadOnlyList<string> before = Folder.Tree();
-        ErrorRecord error = Refusal("New-EtcdMember infra0 10.0.1.6 | New-EtcdTopology -WarningAction Ignore | New-EtcdKubeadmConfig", "StagingFolderClusterMismatch", "NewEtcdKubeadmConfig");
+        ErrorRecord error = Refusal(
+            "New-EtcdMember infra0 10.0.1.6 | New-EtcdTopology -WarningAction Ignore | New-EtcdKubeadmConfig",
+            "StagingFolderClusterMismatch",
+            "NewEtcdKubeadmConfig");
         Assert.Contains(Folder["etcd-staging"], error.ErrorDetails.Message, StringComparison.Ordinal);
-        Refusal("New-EtcdMember infra0 10.0.1.6 -SshTarget 127.0.0.1:1 | New-EtcdTopology -WarningAction Ignore | Restore-EtcdCluster -FromMember infra0 -ClusterName infra0 -Confirm:$false", "StagingFolderClusterMismatch", "RestoreEtcdCluster");
+        Refusal(
+            "New-EtcdMember infra0 10.0.1.6 -SshTarget 127.0.0.1:1 | New-EtcdTopology -WarningAction Ignore "
+                + "| Restore-EtcdCluster -FromMember infra0 -ClusterName infra0 -Confirm:$false",
+            "StagingFolderClusterMismatch",
+            "RestoreEtcdCluster");
         Assert.Equal(before, Folder.Tree());
     }
 
     [Fact]
     public void Without_a_token_the_configs_match_the_kubeadm_guide_byte_for_byte()
     {
-        EtcdKubeadmConfig[] configs = All<EtcdKubeadmConfig>($"{Topology} -NoInitialClusterToken -KubernetesVersion v1.36.3 -KeyAlgorithm RSA-2048 -WarningAction Ignore | New-EtcdKubeadmConfig"
-            .Replace(" -KeyAlgorithm ECDSA-P256", "", StringComparison.Ordinal));
+        EtcdKubeadmConfig[] configs = All<EtcdKubeadmConfig>(
+            $"{Topology} -NoInitialClusterToken -KubernetesVersion v1.36.3 -KeyAlgorithm RSA-2048 -WarningAction Ignore | New-EtcdKubeadmConfig"
+                .Replace(" -KeyAlgorithm ECDSA-P256", "", StringComparison.Ordinal));
         Assert.Equal(3, configs.Length);
         Assert.All(configs, config =>
         {
-            byte[] golden = File.ReadAllBytes(Path.Combine(BuiltModule.Root, "tests/EtcdHa.Core.Tests/golden/kubeadm-1.36.3", config.Member.Name, "config.yaml"));
+            byte[] golden = File.ReadAllBytes(
+                Path.Combine(BuiltModule.Root, "tests/EtcdHa.Core.Tests/golden/kubeadm-1.36.3", config.Member.Name, "config.yaml"));
             Assert.Equal(golden, File.ReadAllBytes(Folder[$"etcd-staging/{config.Member}/kubeadmcfg.yaml"]));
         });
     }
@@ -136,27 +155,37 @@ public sealed class LocalStepsTests : CommandTest
     public void A_static_pod_without_a_staged_token_is_refused_before_any_host_is_contacted()
     {
         // If the command did connect, it would reach this machine, where nothing listens on these ports.
-        Folder.Write("etcd.yaml", Regex.Replace(TopologyFileCommandTests.HandWritten, @"address: 10\.0\.0\.(\d)", "$0\n  ssh: 127.0.0.1:$1"));
+        Folder.Write(
+            "etcd.yaml", Regex.Replace(TopologyFileCommandTests.HandWritten, @"address: 10\.0\.0\.(\d)", "$0\n  ssh: 127.0.0.1:$1"));
         Refusal("Import-EtcdTopology ./etcd.yaml | Install-EtcdStaticPod", "StagingTokenMissing", "InstallEtcdStaticPod");
     }
 
     [Fact]
     public void Missing_staged_files_are_reported_before_any_host_is_contacted()
     {
-        Run("$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 6)\" } | New-EtcdTopology");
+        Run(
+            "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 6)\" } "
+            + "| New-EtcdTopology");
         Run("$null = $topology | New-EtcdKubeadmConfig -Member infra0, infra1");
         ScriptResult result = Session.Invoke("$topology | Copy-EtcdMemberFiles");
         Assert.Null(result.Terminating);
         Assert.Equal(3, result.Errors.Count);
-        Assert.All(result.Errors, e => Assert.Equal("StagingFileMissing,EtcdHa.Commands.CopyEtcdMemberFilesCommand", e.FullyQualifiedErrorId));
+        Assert.All(
+            result.Errors, e => Assert.Equal("StagingFileMissing,EtcdHa.Commands.CopyEtcdMemberFilesCommand", e.FullyQualifiedErrorId));
         Assert.All(new[] { ("infra0", "New-EtcdCertificateSet"), ("infra2", "New-EtcdKubeadmConfig") }, expected =>
-            Assert.Contains(expected.Item2, result.Errors.Single(e => e.ErrorDetails.Message.StartsWith(expected.Item1, StringComparison.Ordinal)).ErrorDetails.RecommendedAction, StringComparison.Ordinal));
+            Assert.Contains(
+                expected.Item2,
+                result.Errors.Single(e => e.ErrorDetails.Message.StartsWith(expected.Item1, StringComparison.Ordinal))
+                    .ErrorDetails.RecommendedAction,
+                StringComparison.Ordinal));
     }
 
     [Fact]
     public void An_invalid_certificate_set_is_refused_before_any_host_is_contacted()
     {
-        Run("$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 6)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256");
+        Run(
+            "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 6)\" } "
+            + "| New-EtcdTopology -KeyAlgorithm ECDSA-P256");
         Run("$null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
         File.Copy(Folder["etcd-staging/infra0/pki/etcd/server.key"], Folder["etcd-staging/infra1/pki/etcd/server.key"], overwrite: true);
         ErrorRecord error = Assert.Single(Session.Invoke("$topology | Copy-EtcdMemberFiles -Member infra1").Errors);
@@ -174,7 +203,9 @@ public sealed class LocalStepsTests : CommandTest
 
     [Fact]
     public void New_EtcdCertificateSet_creates_a_missing_CA() =>
-        Assert.Equal(EtcdChange.Unchanged, One<EtcdChange>(Topology + " | New-EtcdCertificateSet | New-EtcdCertificateAuthority | ForEach-Object Status"));
+        Assert.Equal(
+            EtcdChange.Unchanged,
+            One<EtcdChange>(Topology + " | New-EtcdCertificateSet | New-EtcdCertificateAuthority | ForEach-Object Status"));
 
     [Fact]
     public void An_invalid_certificate_set_is_an_error_for_its_member_and_Reissue_replaces_it()
@@ -199,7 +230,9 @@ public sealed class LocalStepsTests : CommandTest
         Assert.Equal(12, removed.Length);
         Assert.Equal(["pki/etcd/ca.key"], Files().Where(f => f.EndsWith(".key", StringComparison.Ordinal)));
         Run("Remove-EtcdStaging ./etcd-staging -Confirm:$false");
-        Assert.Equal(StagedFiles.Append(".gitignore").Where(f => !f.EndsWith(".key", StringComparison.Ordinal)).Order(StringComparer.Ordinal), Files());
+        Assert.Equal(
+            StagedFiles.Append(".gitignore").Where(f => !f.EndsWith(".key", StringComparison.Ordinal)).Order(StringComparer.Ordinal),
+            Files());
     }
 
     [Fact]
@@ -226,7 +259,8 @@ public sealed class LocalStepsTests : CommandTest
     {
         Run($"$topology = {Topology}; $null = $topology | New-EtcdCertificateAuthority -StagingPath other");
         EtcdCertificateAuthority ca = One<EtcdCertificateAuthority>(
-            "$topology | New-EtcdKubeadmConfig -StagingPath s | Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key");
+            "$topology | New-EtcdKubeadmConfig -StagingPath s "
+            + "| Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key");
         Assert.Equal(Folder["s/pki/etcd/ca.crt"], ca.Path);
         Assert.Equal(EtcdChange.Created, ca.Status);
         Assert.Equal(File.ReadAllBytes(Folder["other/pki/etcd/ca.crt"]), File.ReadAllBytes(ca.Path));
@@ -243,7 +277,10 @@ public sealed class LocalStepsTests : CommandTest
         Run("[cultureinfo]::CurrentCulture = ''; $topology | Export-EtcdTopology ./invariant.yaml");
 
         Assert.Equal(File.ReadAllText(Folder["invariant.yaml"]), File.ReadAllText(Folder["own.yaml"]));
-        Assert.Equal(1.5, One<double>($"[cultureinfo]::CurrentCulture = '{culture}'; (New-EtcdSshTarget h -ConnectTimeout 1.5s).ConnectTimeout.TotalSeconds"));
+        Assert.Equal(
+            1.5,
+            One<double>(
+                $"[cultureinfo]::CurrentCulture = '{culture}'; (New-EtcdSshTarget h -ConnectTimeout 1.5s).ConnectTimeout.TotalSeconds"));
     }
 
     [Fact]
@@ -254,7 +291,9 @@ public sealed class LocalStepsTests : CommandTest
         Assert.Equal("GOMAXPROCS=2", Run(New + "-ExtraEnv @{ GOMAXPROCS = 2 }).ExtraEnvs").Text());
         Assert.Equal("POD_IP=(status.podIP)", Run(New + "-ExtraEnv @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }).ExtraEnvs").Text());
         Assert.Equal("C=d;e\nF=g", Run("(New-EtcdMember infra0 10.0.0.6 -ExtraEnv 'C=d;e;F=g').ExtraEnvs").Text());
-        Assert.Contains(Session.Invoke(New + "-ExtraEnv ETCD_HEARTBEAT_INTERVAL=900)").Warnings, w => w.Contains("heartbeat-interval", StringComparison.Ordinal) && w.Contains(" 900", StringComparison.Ordinal));
+        Assert.Contains(
+            Session.Invoke(New + "-ExtraEnv ETCD_HEARTBEAT_INTERVAL=900)").Warnings,
+            w => w.Contains("heartbeat-interval", StringComparison.Ordinal) && w.Contains(" 900", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -14,7 +14,9 @@ public sealed class PlanCommandTests : CommandTest
     };
 
     // Nothing listens on these loopback ports, so connections are refused at once.
-    private const string Unreachable = "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256;";
+    private const string Unreachable =
+        "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } "
+        + "| New-EtcdTopology -KeyAlgorithm ECDSA-P256;";
 
     [Theory]
     [InlineData("$topology | Get-EtcdPlan")]
@@ -71,7 +73,9 @@ public sealed class PlanCommandTests : CommandTest
     public void The_Pester_assertion_fails_and_names_the_hosts_that_are_unreachable()
     {
         Run(Unreachable);
-        Run("function Get-ShouldOperator {} function Add-ShouldOperator { param($Name, $InternalName, $Test) $script:operator = $Name; $script:test = $Test }");
+        Run(
+            "function Get-ShouldOperator {} function Add-ShouldOperator { param($Name, $InternalName, $Test) $script:operator = $Name; "
+            + "$script:test = $Test }");
         Run($". '{Path.Combine(BuiltModule.Root, "tests/Cluster/BeEtcdConformant.ps1")}'");
         Assert.Equal("BeEtcdConformant", One<string>("$script:operator"));
         Run("$topology = @($topology | New-EtcdKubeadmConfig -StagingPath staging)[0].Topology");
@@ -92,16 +96,35 @@ public sealed class PlanCommandTests : CommandTest
         Hosts = [new EtcdPlanHost { Member = Desired.Members[1], HostName = "ubuntu@192.0.2.7", IsEtcdRunning = true }],
         Steps =
         [
-            new EtcdPlanStep { Number = 1, Component = EtcdComponent.StagingFolder, Action = "Write the topology", Target = "/staging/topology.yaml", Change = EtcdChange.Created, After = new(), Reason = "absent" },
             new EtcdPlanStep
             {
-                Number = 2, Component = EtcdComponent.StaticPod, Member = Desired.Members[1], HostName = "ubuntu@192.0.2.7", Action = "Place file", Target = "/etc/kubernetes/manifests/etcd.yaml",
-                Change = EtcdChange.Updated, After = new() { Owner = "root:root", Mode = "0600" }, RestartsEtcd = true, IsDisruptive = true, Reason = "content differs",
+                Number = 1,
+                Component = EtcdComponent.StagingFolder,
+                Action = "Write the topology",
+                Target = "/staging/topology.yaml",
+                Change = EtcdChange.Created,
+                After = new(),
+                Reason = "absent",
+            },
+            new EtcdPlanStep
+            {
+                Number = 2,
+                Component = EtcdComponent.StaticPod,
+                Member = Desired.Members[1],
+                HostName = "ubuntu@192.0.2.7",
+                Action = "Place file",
+                Target = "/etc/kubernetes/manifests/etcd.yaml",
+                Change = EtcdChange.Updated,
+                After = new() { Owner = "root:root", Mode = "0600" },
+                RestartsEtcd = true,
+                IsDisruptive = true,
+                Reason = "content differs",
             },
         ],
     };
 
     // A failed operation is one error with a line for each host.
-    private static IEnumerable<string> FailedMembers(ScriptResult result) => result.Errors.SelectMany(e => e.ErrorDetails.Message.Split('\n'))
-        .Where(line => line.StartsWith("infra", StringComparison.Ordinal)).Select(line => line.Split(':')[0]).Order();
+    private static IEnumerable<string> FailedMembers(ScriptResult result)
+        => result.Errors.SelectMany(e => e.ErrorDetails.Message.Split('\n'))
+            .Where(line => line.StartsWith("infra", StringComparison.Ordinal)).Select(line => line.Split(':')[0]).Order();
 }

@@ -28,7 +28,8 @@ public sealed class StaticPodManifestTests : CommandTest
         Run(Topology + " | New-EtcdStaticPodManifest");
         IReadOnlyList<string> before = Folder.Tree();
 
-        Assert.All(All<EtcdStaticPodManifest>(Topology + " | New-EtcdStaticPodManifest"), m => Assert.Equal(EtcdChange.Unchanged, m.Status));
+        Assert.All(
+            All<EtcdStaticPodManifest>(Topology + " | New-EtcdStaticPodManifest"), m => Assert.Equal(EtcdChange.Unchanged, m.Status));
         Assert.Equal(before, Folder.Tree());
     }
 
@@ -44,11 +45,13 @@ public sealed class StaticPodManifestTests : CommandTest
     [Fact]
     public void A_manifest_result_passes_its_token_and_staging_folder_to_the_next_step()
     {
-        EtcdKubeadmConfig[] configs = All<EtcdKubeadmConfig>(Topology + " | New-EtcdStaticPodManifest -StagingPath s | New-EtcdKubeadmConfig");
+        EtcdKubeadmConfig[] configs =
+            All<EtcdKubeadmConfig>(Topology + " | New-EtcdStaticPodManifest -StagingPath s | New-EtcdKubeadmConfig");
 
         Assert.Equal(3, configs.Length);
         Assert.All(configs, c => Assert.Equal(Folder[$"s/{c.Member.Name}/kubeadmcfg.yaml"], c.Path));
-        Assert.All(configs, c => Assert.Contains(c.Topology.InitialClusterToken!, File.ReadAllText(Folder[$"s/{c.Member.Name}/etcd.yaml"]), StringComparison.Ordinal));
+        Assert.All(configs, c => Assert.Contains(
+            c.Topology.InitialClusterToken!, File.ReadAllText(Folder[$"s/{c.Member.Name}/etcd.yaml"]), StringComparison.Ordinal));
     }
 
     [Fact]

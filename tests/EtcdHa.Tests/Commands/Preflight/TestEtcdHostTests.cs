@@ -7,7 +7,8 @@ public sealed class TestEtcdHostTests : CommandTest
 {
     // Nothing listens on ports 7 to 9, so connections are refused at once.
     private const string Unreachable =
-        "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 7)\" } | New-EtcdTopology;";
+        "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"192.0.2.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 7)\" } "
+        + "| New-EtcdTopology;";
 
     [Fact]
     public void Fault01_Each_unreachable_host_is_a_result_with_a_reason_and_a_remedy_instead_of_an_error()
@@ -17,15 +18,27 @@ public sealed class TestEtcdHostTests : CommandTest
         Assert.Empty(result.Errors);
         EtcdHostCheck[] rows = [.. result.Output.Select(o => (EtcdHostCheck)o.BaseObject)];
         Assert.Equal(["infra0", "infra1", "infra2"], rows.Select(r => r.Member.Name));
-        Assert.All(rows, r => Assert.True(r is { Check: EtcdHostCheckKind.Ssh, Severity: EtcdCheckSeverity.Error, ErrorId.Length: > 0, Remedy.Length: > 0 }, r.Finding));
+        Assert.All(rows, r => Assert.True(
+            r is { Check: EtcdHostCheckKind.Ssh, Severity: EtcdCheckSeverity.Error, ErrorId.Length: > 0, Remedy.Length: > 0 }, r.Finding));
         Assert.All(rows, r => Assert.Contains("127.0.0.1", r.HostName, StringComparison.Ordinal));
     }
 
     [Fact]
     public void Quiet_gives_one_Boolean_for_all_clusters()
-        => Assert.Equal([false], Run(Unreachable + "$other = New-EtcdMember other 192.0.2.9 -SshTarget 'ubuntu@127.0.0.1:9' | New-EtcdTopology; $topology, $other | Test-EtcdHost -Quiet").As<bool>());
+        => Assert.Equal(
+            [false],
+            Run(
+                Unreachable
+                + "$other = New-EtcdMember other 192.0.2.9 -SshTarget 'ubuntu@127.0.0.1:9' | New-EtcdTopology; "
+                + "$topology, $other | Test-EtcdHost -Quiet").As<bool>());
 
     [Fact]
     public void Results_can_be_filtered_by_comparing_their_severity()
-        => Assert.Equal(["infra1"], Run(Unreachable + "$topology | Test-EtcdHost -Member infra1 | Where-Object { $_.Severity -ge 'Warning' } | ForEach-Object { $_.Member.Name }").Output.Select(o => o.ToString()));
+        => Assert.Equal(
+            ["infra1"],
+            Run(
+                Unreachable
+                + "$topology | Test-EtcdHost -Member infra1 | Where-Object { $_.Severity -ge 'Warning' } "
+                + "| ForEach-Object { $_.Member.Name }")
+                .Output.Select(o => o.ToString()));
 }

@@ -22,7 +22,8 @@ public sealed class RecordedSettingsTests : CommandTest
             backupSchedule: {interval: 30m}
             """);
 
-        EtcdTopology topology = One<EtcdTopology>("Import-EtcdTopology etcd.yaml | Export-EtcdTopology copy.yaml; Import-EtcdTopology copy.yaml");
+        EtcdTopology topology =
+            One<EtcdTopology>("Import-EtcdTopology etcd.yaml | Export-EtcdTopology copy.yaml; Import-EtcdTopology copy.yaml");
 
         Assert.Equal(["ubuntu@192.0.2.10", "cp2"], topology.ControlPlane!.Select(h => h.ToString()));
         Assert.Equal([Folder["key"]], topology.ControlPlane![1].IdentityFile);
@@ -93,7 +94,8 @@ public sealed class RecordedSettingsTests : CommandTest
         EtcdClusterStatus status = Assert.Single(result.As<EtcdClusterStatus>());
         Assert.False(status.IsControlPlaneChecked);
         string note = Assert.Single(status.Notes, note => note.Contains("Copy-EtcdClientFiles", StringComparison.Ordinal));
-        Assert.Contains("Copy-EtcdClientFiles", Run($"{Topology} | Get-EtcdCluster -SkipHostCheck | Out-String").Text(), StringComparison.Ordinal);
+        Assert.Contains(
+            "Copy-EtcdClientFiles", Run($"{Topology} | Get-EtcdCluster -SkipHostCheck | Out-String").Text(), StringComparison.Ordinal);
         Assert.DoesNotContain(note, status.Problems);
     }
 }

@@ -20,7 +20,8 @@ public sealed class SafetySnapshotTests : CommandTest
     }
 
     [Fact]
-    public void The_staging_folder_is_ignored_by_Git() => Assert.Contains("*", File.ReadAllLines(Path.Combine(Folder["staging"], ".gitignore")));
+    public void The_staging_folder_is_ignored_by_Git()
+        => Assert.Contains("*", File.ReadAllLines(Path.Combine(Folder["staging"], ".gitignore")));
 
     [Fact]
     public void Safety_snapshots_are_removed_with_the_keys_and_other_snapshots_stay()

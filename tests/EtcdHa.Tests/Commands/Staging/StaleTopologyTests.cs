@@ -58,5 +58,7 @@ public sealed class StaleTopologyTests : CommandTest
     }
 
     private static void Record(string path, string token, string clusterId) => File.WriteAllLines(path, File.ReadAllLines(path).Select(
-        line => line.StartsWith("initialClusterToken:", StringComparison.Ordinal) ? $"initialClusterToken: {token}\nclusterId: {clusterId}" : line));
+        line => line.StartsWith("initialClusterToken:", StringComparison.Ordinal)
+            ? $"initialClusterToken: {token}\nclusterId: {clusterId}"
+            : line));
 }

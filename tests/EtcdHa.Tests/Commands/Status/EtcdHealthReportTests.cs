@@ -36,7 +36,9 @@ public sealed class EtcdHealthReportTests : CommandTest
                 "https://10.0.0.7:2379 is healthy: successfully committed proposal: took = 12.1ms",
                 "https://10.0.0.8:2379 is unhealthy: failed to commit proposal: dial tcp 10.0.0.8:2379: connect: connection refused",
                 "Error: unhealthy cluster").Replace(" ", "", StringComparison.Ordinal),
-            string.Concat(Session.Host.Lines.Skip(before)).Replace(" ", "", StringComparison.Ordinal).Replace("\n", "", StringComparison.Ordinal));
+            string.Concat(Session.Host.Lines.Skip(before))
+                .Replace(" ", "", StringComparison.Ordinal)
+                .Replace("\n", "", StringComparison.Ordinal));
     }
 
     [Integration]
@@ -49,14 +51,19 @@ public sealed class EtcdHealthReportTests : CommandTest
         Assert.Equal(5, result.ExitCode);
         string[] lines = result.Output.TrimEnd().Split('\n');
         Assert.Equal("cluster is degraded", lines[^1]);
-        Assert.Contains(lines, l => l.EndsWith("are all unreachable", StringComparison.Ordinal) && l.Contains("[https://10.0.0.8:2379]", StringComparison.Ordinal));
+        Assert.Contains(
+            lines,
+            l => l.EndsWith("are all unreachable", StringComparison.Ordinal)
+                && l.Contains("[https://10.0.0.8:2379]", StringComparison.Ordinal));
     }
 
     [Fact]
     public void An_unreachable_member_has_the_ID_that_Get_EtcdMemberIdentity_shows()
     {
         string id = One<string>("(Get-EtcdMemberIdentity $topology)[2].MemberId");
-        Assert.Contains($"member {id} is unreachable: [https://10.0.0.8:2379] are all unreachable", One<EtcdHealthReport>("$degraded | Format-EtcdHealth V2").Lines);
+        Assert.Contains(
+            $"member {id} is unreachable: [https://10.0.0.8:2379] are all unreachable",
+            One<EtcdHealthReport>("$degraded | Format-EtcdHealth V2").Lines);
     }
 
     [Fact]
@@ -67,7 +74,10 @@ public sealed class EtcdHealthReportTests : CommandTest
     public void JSON_output_is_one_line_and_the_error_is_separate()
     {
         EtcdHealthReport report = One<EtcdHealthReport>("$degraded | Format-EtcdHealth -Output Json");
-        Assert.StartsWith("[{\"endpoint\":\"https://10.0.0.6:2379\",\"health\":true,\"took\":\"12.1ms\"},", Assert.Single(report.OutputLines), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "[{\"endpoint\":\"https://10.0.0.6:2379\",\"health\":true,\"took\":\"12.1ms\"},",
+            Assert.Single(report.OutputLines),
+            StringComparison.Ordinal);
         Assert.Equal(["Error: unhealthy cluster"], report.ErrorLines);
     }
 }

@@ -53,7 +53,11 @@ public sealed class GetEtcdClusterTests : CommandTest
     [Fact]
     public void The_JSON_status_has_an_exit_code_and_its_lines_are_not_wrapped()
     {
-        Assert.Equal("3 1", One<string>($"$status = {Topology} | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Json; \"$($status.ExitCode) $(($status | ConvertFrom-Json).clusters.Count)\""));
+        Assert.Equal(
+            "3 1",
+            One<string>(
+                $"$status = {Topology} | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Json; "
+                + $"\"$($status.ExitCode) $(($status | ConvertFrom-Json).clusters.Count)\""));
         Run("$status | Out-Host");
         Assert.Contains(Session.Host.Lines, line => line.Length > 120);
     }

@@ -50,7 +50,8 @@ public sealed class HtmlReportTests : CommandTest
     public void A_report_that_cannot_be_written_is_an_error()
     {
         Folder.Write("file", "");
-        ScriptResult result = Session.Invoke("$topology | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Html -Path ./file/report.html");
+        ScriptResult result =
+            Session.Invoke("$topology | Get-EtcdCluster -SkipHostCheck | Export-EtcdStatus -Format Html -Path ./file/report.html");
         Assert.Contains("report.html", Assert.Single(result.Errors).ToString(), StringComparison.Ordinal);
     }
 }

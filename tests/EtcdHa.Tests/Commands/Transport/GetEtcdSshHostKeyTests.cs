@@ -41,6 +41,7 @@ public sealed class GetEtcdSshHostKeyTests : IDisposable
 
         Assert.Equal(
             "SshConfigUnsupported,EtcdHa.Commands.GetEtcdSshHostKeyCommand",
-            Assert.Single(_session.Invoke($"New-EtcdSshTarget h -ConfigFile '{folder.Path}/config' | Get-EtcdSshHostKey").Errors).FullyQualifiedErrorId);
+            Assert.Single(_session.Invoke($"New-EtcdSshTarget h -ConfigFile '{folder.Path}/config' | Get-EtcdSshHostKey").Errors)
+                .FullyQualifiedErrorId);
     }
 }

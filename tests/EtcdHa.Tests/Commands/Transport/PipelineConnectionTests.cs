@@ -28,7 +28,8 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     [Fact]
     public void Cmdlets_of_one_pipeline_share_one_connection_per_host_and_close_it_at_the_end()
     {
-        ScriptResult result = Run("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles | Test-EtcdClusterHealth -ThroughSsh -CommandTimeout 60 -Verbose");
+        ScriptResult result =
+            Run("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles | Test-EtcdClusterHealth -ThroughSsh -CommandTimeout 60 -Verbose");
         Assert.Equal(3, result.As<EtcdEndpointHealth>().Count());
         AssertLogins(1);
         AssertAllClosed();
@@ -46,7 +47,9 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     [Fact]
     public void A_nested_pipeline_shares_the_connections_of_the_outer_pipeline()
     {
-        Run("$topology | Test-EtcdMemberFiles | Select-First | ForEach-Object { $topology | Test-EtcdMemberFiles; & { $topology | Test-EtcdMemberFiles } } | Test-EtcdMemberFiles");
+        Run(
+            "$topology | Test-EtcdMemberFiles | Select-First | ForEach-Object { $topology | Test-EtcdMemberFiles; "
+            + "& { $topology | Test-EtcdMemberFiles } } | Test-EtcdMemberFiles");
         AssertLogins(1);
         AssertAllClosed();
     }
@@ -61,7 +64,9 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
 
     [Theory]
     [InlineData("$topology | Test-EtcdMemberFiles -ErrorAction Stop | Test-EtcdMemberFiles")]
-    [InlineData("$topology | Test-EtcdMemberFiles -Member infra0 -ErrorAction SilentlyContinue | ForEach-Object { throw 'x' } | Test-EtcdMemberFiles")]
+    [InlineData(
+        "$topology | Test-EtcdMemberFiles -Member infra0 -ErrorAction SilentlyContinue "
+        + "| ForEach-Object { throw 'x' } | Test-EtcdMemberFiles")]
     public async Task An_error_that_ends_the_pipeline_closes_the_connections(string script)
     {
         await using TestSshd stranger = await TestSshd.StartAsync();
@@ -86,8 +91,10 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
         string keys = _hosts[1].PathOf("authorized_keys");
         Session.Runspace.SessionStateProxy.SetVariable("mend", (Action)(() => File.Move(keys + ".away", keys)));
         File.Move(keys, keys + ".away");
-        ScriptResult result = Session.Invoke("$topology | Test-EtcdMemberFiles | ForEach-Object { $topology } -End { $mend.Invoke() } | Test-EtcdMemberFiles -Quiet");
-        Assert.Equal("SshAuthenticationFailed,EtcdHa.Commands.TestEtcdMemberFilesCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
+        ScriptResult result = Session.Invoke(
+            "$topology | Test-EtcdMemberFiles | ForEach-Object { $topology } -End { $mend.Invoke() } | Test-EtcdMemberFiles -Quiet");
+        Assert.Equal(
+            "SshAuthenticationFailed,EtcdHa.Commands.TestEtcdMemberFilesCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
         AssertLogins(1);
         AssertAllClosed();
     }
@@ -143,7 +150,8 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     private void AssertLogins(int count) => Assert.Equal(Enumerable.Repeat(count, 3), Logins().Zip(_before, (now, before) => now - before));
 
     private void AssertAllClosed(params TestSshd[] more) =>
-        Assert.True(Eventually(() => _hosts.Concat(more).All(host => host.Sessions == 0)), string.Join('\n', _hosts.Select(host => host.Log)));
+        Assert.True(
+            Eventually(() => _hosts.Concat(more).All(host => host.Sessions == 0)), string.Join('\n', _hosts.Select(host => host.Log)));
 
     private static bool Eventually(Func<bool> condition) => SpinWait.SpinUntil(
         () =>

@@ -27,9 +27,11 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
 
         // One sshd has three names, so that each member gets its own connection.
         string config = _host.PathOf("config");
-        File.WriteAllText(config, "Host h0\nHostKeyAlias h0\nHost h1\nHostKeyAlias h1\nHost h2\nHostKeyAlias h2\nHost h*\nHostName 127.0.0.1\n");
+        File.WriteAllText(
+            config, "Host h0\nHostKeyAlias h0\nHost h1\nHostKeyAlias h1\nHost h2\nHostKeyAlias h2\nHost h*\nHostName 127.0.0.1\n");
         string members = string.Join(", ", Enumerable.Range(0, 3).Select(i =>
-            $"(New-EtcdMember infra{i} 10.0.0.{i + 6} -SshTarget (New-EtcdSshTarget h{i} -Port {_host.Port} -IdentityFile {_key} -KnownHostsFile {known} -ConfigFile {config} -IdentityAgent none))"));
+            $"(New-EtcdMember infra{i} 10.0.0.{i + 6} -SshTarget (New-EtcdSshTarget h{i} -Port {_host.Port} -IdentityFile {_key} "
+                + $"-KnownHostsFile {known} -ConfigFile {config} -IdentityAgent none))"));
         Run($"$topology = {members} | New-EtcdTopology -KeyAlgorithm ECDSA-P256");
     }
 
@@ -42,7 +44,8 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         ScriptResult result = Run(Check);
 
         Wording.Approve(Session.Host.SecretQuestions.Select(question => question.Replace(_key, "<key>", StringComparison.Ordinal)));
-        Assert.Equal(3, result.Verbose.Count(line => line.Contains($"logged in with {_key} (ssh-ed25519 SHA256:", StringComparison.Ordinal)));
+        Assert.Equal(
+            3, result.Verbose.Count(line => line.Contains($"logged in with {_key} (ssh-ed25519 SHA256:", StringComparison.Ordinal)));
         AssertNoSecret(result, "wr0ngphrase");
     }
 
@@ -52,9 +55,13 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         ScriptResult result = Session.Invoke(Check);
 
         Assert.Equal(3, result.Errors.Count);
-        Assert.All(result.Errors, error => Assert.Equal("SshIdentityFileEncrypted,EtcdHa.Commands.TestEtcdMemberFilesCommand", error.FullyQualifiedErrorId));
+        Assert.All(
+            result.Errors,
+            error => Assert.Equal("SshIdentityFileEncrypted,EtcdHa.Commands.TestEtcdMemberFilesCommand", error.FullyQualifiedErrorId));
         Assert.Contains("-KeyPassphrase", result.Errors[0].ErrorDetails.RecommendedAction, StringComparison.Ordinal);
-        Assert.All(result.Errors, error => Assert.Contains("-KeyPassphrase", ((EtcdHaException)error.Exception).RecommendedAction, StringComparison.Ordinal));
+        Assert.All(
+            result.Errors,
+            error => Assert.Contains("-KeyPassphrase", ((EtcdHaException)error.Exception).RecommendedAction, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -85,7 +92,8 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         AssertNoSecret(result, "wr0ngphrase");
     }
 
-    private static string Secret(string name, string text) => $"${name} = [System.Net.NetworkCredential]::new('', '{text}').SecurePassword; ";
+    private static string Secret(string name, string text)
+        => $"${name} = [System.Net.NetworkCredential]::new('', '{text}').SecurePassword; ";
 
     private void AssertNoSecret(ScriptResult result, params string[] more)
     {

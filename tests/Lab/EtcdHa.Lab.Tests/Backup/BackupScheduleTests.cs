@@ -7,7 +7,10 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
 {
     private const string Folder = "/var/lib/etcdha/backups";
 
-    private LabHost Leader => Hosts.Single(h => h.Name == Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single().Leader);
+    private LabHost Leader
+        => Hosts.Single(
+            h => h.Name
+                == Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single().Leader);
 
     [LabFact]
     public void A_timer_on_the_leader_takes_backups_that_can_be_copied_to_the_workstation_and_verified()
@@ -44,7 +47,8 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Session.Set("backups", Path.Combine(Cluster.Folder, "scheduled"));
         IReadOnlyList<EtcdBackup> backups = Run<EtcdBackup>("$topology | Copy-EtcdBackup $backups -Newest 9 -StagingPath $staging");
         Assert.Equal(2, backups.Count);
-        Assert.All(backups, b => Assert.Equal((true, true, EtcdSnapshotHashCheck.Match, leader.Name), (b.IsVerified, b.IsComplete, b.Snapshot.HashCheck, b.Source)));
+        Assert.All(backups, b => Assert.Equal(
+            (true, true, EtcdSnapshotHashCheck.Match, leader.Name), (b.IsVerified, b.IsComplete, b.Snapshot.HashCheck, b.Source)));
         Assert.Equal(backups[0], Run<EtcdBackup>("$topology | Copy-EtcdBackup $backups -StagingPath $staging").Single());
         Assert.Equal(backups, Run<EtcdBackup>("Get-EtcdBackup $backups"));
 

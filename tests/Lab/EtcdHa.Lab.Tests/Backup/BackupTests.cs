@@ -20,7 +20,8 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
 
         Assert.Equal((true, true, EtcdSnapshotHashCheck.Match), (backup.IsVerified, backup.IsComplete, backup.Snapshot.HashCheck));
         Assert.Equal(Hosts.Select(h => h.Root("cat /etc/kubernetes/manifests/etcd.yaml")), Hosts.Select(
-            h => File.ReadAllText(Path.Combine(Path.ChangeExtension(backup.Path, ".cluster"), "manifests", h.Name + ".yaml")).TrimEnd('\n')));
+            h => File.ReadAllText(Path.Combine(Path.ChangeExtension(backup.Path, ".cluster"), "manifests", h.Name + ".yaml"))
+                .TrimEnd('\n')));
 
         // Restore the backup in a container that has only a loopback interface.
         using IDisposable drill = host.Inject("mkdir /root/drill", "rm -r /root/drill");

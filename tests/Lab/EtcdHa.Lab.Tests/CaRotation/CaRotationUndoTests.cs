@@ -9,7 +9,8 @@ public sealed class CaRotationUndoTests(LabCluster cluster) : LabTest(cluster)
     private const string CaCertificate = "/etc/kubernetes/pki/etcd/ca.crt";
 
     // The API servers' manifests on the members' hosts are expected here.
-    private const string Compare = $"$topology | Compare-EtcdCluster -StagingPath $staging | Where-Object {{ \"$_\" -notlike '*{ApiServer.Manifest}*' }}";
+    private const string Compare =
+        $"$topology | Compare-EtcdCluster -StagingPath $staging | Where-Object {{ \"$_\" -notlike '*{ApiServer.Manifest}*' }}";
 
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(5);
 
@@ -47,14 +48,18 @@ public sealed class CaRotationUndoTests(LabCluster cluster) : LabTest(cluster)
         EtcdPlan plan = Assert.Single(Run<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging"));
         Assert.All(plan.Steps, step => Assert.Equal(Path.Combine(Cluster.Staging, "topology.yaml"), step.Target));
         EtcdCertificateStatus[] found = [.. Run<EtcdCertificateStatus>("$topology | Get-EtcdCertificate -StagingPath $staging")];
-        Assert.All(found, row => Assert.Equal(row.Name == "etcd/ca" ? EtcdCertificateState.MultipleCas : EtcdCertificateState.Ok, row.State));
+        Assert.All(
+            found, row => Assert.Equal(row.Name == "etcd/ca" ? EtcdCertificateState.MultipleCas : EtcdCertificateState.Ok, row.State));
 
         // Neither finishing nor undoing the rotation removes a CA that an unknown client may use.
         using (Faults.Client(Hosts[0], Hosts[1]))
         {
             foreach (string last in new[] { " -Phase RemoveOldCa", " -Undo" })
             {
-                Assert.StartsWith("UnknownClientsConnected,", Assert.Single(Run(Update + last, ScriptTimeout).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+                Assert.StartsWith(
+                    "UnknownClientsConnected,",
+                    Assert.Single(Run(Update + last, ScriptTimeout).Errors).FullyQualifiedErrorId,
+                    StringComparison.Ordinal);
             }
         }
 

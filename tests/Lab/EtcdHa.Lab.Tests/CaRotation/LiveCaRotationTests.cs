@@ -40,12 +40,15 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         Parallel.ForEach(hosts, host =>
         {
             host.Write("/etc/kubernetes/pki/etcd/ca.crt", expired);
-            host.Root("cd /etc/kubernetes/manifests; mv etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done; mv /root/etcd.yaml .; until pgrep -x etcd; do sleep 0.1; done");
+            host.Root(
+                "cd /etc/kubernetes/manifests; mv etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done; mv /root/etcd.yaml .; "
+                + "until pgrep -x etcd; do sleep 0.1; done");
         });
 
         ErrorRecord refused = Assert.Single(session.Run("$topology | Update-EtcdCertificate -StagingPath $staging").Errors);
         Assert.Contains("Update-EtcdCertificateAuthority", refused.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
-        ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
+        ScriptResult result = session
+            .Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
 
         Assert.Equal(3, result.As<EtcdCaRotationResult>().Count());
         Assert.Contains(result.Warnings, w => w.Contains("has expired", StringComparison.Ordinal));
@@ -63,12 +66,16 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         session.Set("topology", GuideRun.Run(hosts, lost).Topology);
         session.Set("lost", lost);
         session.Set("staging", Path.Combine(folder, "second"));
-        session.Run("'TrustBoth', 'Reissue' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Phase $_ -StagingPath $lost -Confirm:$false }", ScriptTimeout).RequireNoErrors();
+        session.Run(
+            "'TrustBoth', 'Reissue' | ForEach-Object { $topology "
+                + "| Update-EtcdCertificateAuthority -Phase $_ -StagingPath $lost -Confirm:$false }",
+            ScriptTimeout).RequireNoErrors();
 
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, folder);
         Directory.Delete(lost, recursive: true);
         const string Rotate = "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
-        Assert.StartsWith("OperationUnfinished,", Assert.Single(session.Run(Rotate).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "OperationUnfinished,", Assert.Single(session.Run(Rotate).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         ScriptResult result = session.Run(Rotate + " -AbandonUnfinished", ScriptTimeout);
 
         Assert.Equal(9, result.RequireNoErrors().As<EtcdCaRotationResult>().Count());
@@ -107,7 +114,9 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Ca}.crt"));
 
         ScriptResult keyless = RequireRefused("CaKeyMissing");
-        Assert.Contains(keyless.Warnings, w => w.Contains(hosts[0].Address, StringComparison.Ordinal) && w.Contains($"{Ca}.key.etcdha-old", StringComparison.Ordinal));
+        Assert.Contains(
+            keyless.Warnings,
+            w => w.Contains(hosts[0].Address, StringComparison.Ordinal) && w.Contains($"{Ca}.key.etcdha-old", StringComparison.Ordinal));
         File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Ca}.key.etcdha-old") + "\n");
         RequireRefused("ApiServerManualRestartRequired");
         all[3].Root(Restart);
@@ -160,14 +169,17 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
                 Assert.StartsWith("CaVerificationFailed,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
             }
 
-            ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", ScriptTimeout);
+            ScriptResult result =
+                session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", ScriptTimeout);
             WatchReport seen = observer.Seen();
             TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
 
             EtcdCaRotationResult[] rows = [.. result.RequireNoErrors().As<EtcdCaRotationResult>()];
             Assert.Equal(3 * members, rows.Length);
             Assert.Single(rows, row => row is { Phase: EtcdCaRotationPhase.TrustBoth, Status: not EtcdChange.Unchanged });
-            Assert.All(rows.Where(r => r.Phase == EtcdCaRotationPhase.RemoveOldCa), row => Assert.All(row.Probes, probe => Assert.Equal(probe.IsTargetCa, probe.IsAccepted)));
+            Assert.All(
+                rows.Where(r => r.Phase == EtcdCaRotationPhase.RemoveOldCa),
+                row => Assert.All(row.Probes, probe => Assert.Equal(probe.IsTargetCa, probe.IsAccepted)));
             Assert.True(seen.MinHealthy >= members - 1 && seen.FailedWrites == 0, seen.ToString());
         }
 
@@ -180,7 +192,8 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
             Assert.Empty(host.Root($"grep -rlF -e '{line}' /etc /home /root /run /tmp /var/lib/etcdha 2>/dev/null || true"));
         }
 
-        Assert.All(Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Assert.NotEqual(oldKey, File.ReadAllText(file)));
+        Assert.All(
+            Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Assert.NotEqual(oldKey, File.ReadAllText(file)));
         Assert.Single(Directory.GetFiles(staging, "snapshot-*.db"));
         Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
@@ -241,7 +254,8 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         {
             try
             {
-                answers.Add((await http.GetStringAsync(new Uri($"https://{host.Address}:{port}/version"))).Contains("etcdserver", StringComparison.Ordinal));
+                answers.Add((await http.GetStringAsync(new Uri($"https://{host.Address}:{port}/version")))
+                    .Contains("etcdserver", StringComparison.Ordinal));
             }
             catch (HttpRequestException)
             {

@@ -18,7 +18,8 @@ public sealed class CertificateTests(LabCluster cluster) : LabTest(cluster)
         {
             EtcdCertificateStatus[] rows = [.. Run<EtcdCertificateStatus>(query)];
             Assert.All(rows, row => Assert.True(row.State == EtcdCertificateState.Ok, row.ToString()));
-            Assert.Equal([2, 15, 6, 13], rows.GroupBy(r => r.Source).OrderBy(g => g.Key.ToString(), StringComparer.Ordinal).Select(g => g.Count()));
+            Assert.Equal(
+                [2, 15, 6, 13], rows.GroupBy(r => r.Source).OrderBy(g => g.Key.ToString(), StringComparer.Ordinal).Select(g => g.Count()));
             Assert.Equal(rows.OrderBy(r => r.NotAfter).Select(r => r.NotAfter), rows.Select(r => r.NotAfter));
         }
 
@@ -27,7 +28,8 @@ public sealed class CertificateTests(LabCluster cluster) : LabTest(cluster)
         {
             IReadOnlyList<EtcdCertificateStatus> soon = Run<EtcdCertificateStatus>(query + " -Within 30d");
             Assert.Equal([EtcdCertificateSource.Host, EtcdCertificateSource.Served], soon.Select(r => r.Source).Order());
-            Assert.All(soon, row => Assert.Equal((EtcdCertificateState.Expiring, 9, "01020304"), (row.State, row.DaysLeft, row.SerialNumber)));
+            Assert.All(
+                soon, row => Assert.Equal((EtcdCertificateState.Expiring, 9, "01020304"), (row.State, row.DaysLeft, row.SerialNumber)));
             ScriptResult health = Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet").RequireNoErrors();
             Assert.Equal([true], health.As<bool>());
             Assert.Matches($"^{Hosts[1].Name}: .*Get-EtcdCluster shows how to renew", Assert.Single(health.Warnings));

@@ -12,7 +12,8 @@ public sealed class ExpiredCertificateTests(LabCluster cluster) : LabTest(cluste
     {
         const string OnHost = "/etc/kubernetes/pki/etcd/server.crt";
         string staged = Path.Combine(Cluster.Staging, Host.Name, "pki/etcd/server.crt");
-        string expired = Reissued.By(Cluster.Staging, Path.ChangeExtension(staged, null), DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddDays(-1));
+        string expired = Reissued.By(
+            Cluster.Staging, Path.ChangeExtension(staged, null), DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddDays(-1));
         string good = File.ReadAllText(staged);
         string processes = Host.Processes();
         File.WriteAllText(staged, expired);

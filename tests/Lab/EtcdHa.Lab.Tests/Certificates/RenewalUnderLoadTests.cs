@@ -22,7 +22,8 @@ public sealed class RenewalUnderLoadTests(OwnClusters clusters)
             await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
             await observer.MeasureBaselineAsync();
             string command = $"$topology | Update-EtcdCertificate{how} -StagingPath '{staging}'";
-            EtcdCertificateRenewal[] rows = [.. session.Run(command, TimeSpan.FromMinutes(5)).RequireNoErrors().As<EtcdCertificateRenewal>()];
+            EtcdCertificateRenewal[] rows =
+                [.. session.Run(command, TimeSpan.FromMinutes(5)).RequireNoErrors().As<EtcdCertificateRenewal>()];
             WatchReport seen = observer.Seen();
             TestContext.Current.TestOutputHelper?.WriteLine($"Update-EtcdCertificate{how}: {seen}");
 

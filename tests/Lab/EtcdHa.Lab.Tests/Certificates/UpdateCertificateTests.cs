@@ -74,7 +74,8 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     {
         string[] others = Others();
         using (Hosts[0].Inject(
-            "cp -a /etc/kubernetes/pki /run/other-pki && mount --bind /run/other-pki /etc/kubernetes/pki", "umount /etc/kubernetes/pki; rm -rf /run/other-pki"))
+            "cp -a /etc/kubernetes/pki /run/other-pki && mount --bind /run/other-pki /etc/kubernetes/pki",
+            "umount /etc/kubernetes/pki; rm -rf /run/other-pki"))
         {
             ScriptResult result = Run(Update);
             Assert.Equal(
@@ -106,7 +107,8 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     {
         string before = Hosts[1].Sha256(OnHost + "etcd/peer.crt");
         using (Hosts[1].Inject(
-            $"ip address add 10.9.0.9/32 dev lo && ip route add {Hosts[0].Address}/32 dev $(ip -o route get {Hosts[0].Address} | sed 's/.* dev \\([^ ]*\\).*/\\1/') src 10.9.0.9",
+            $"ip address add 10.9.0.9/32 dev lo && ip route add {Hosts[0].Address}/32 dev $(ip -o route get {Hosts[0].Address} "
+                + $"| sed 's/.* dev \\([^ ]*\\).*/\\1/') src 10.9.0.9",
             $"ip route del {Hosts[0].Address}/32 || :; ip address del 10.9.0.9/32 dev lo || :"))
         {
             Outcome refused = Outcome.Of(Run(Update));
@@ -157,9 +159,17 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
 
         RequireHealthy();
 
-        void Sign(EtcdCertificateRequest request, string more) => LocalProgram.Run(
-            "sh", ["-c", $"openssl x509 -req -in '{request.Path}' -CA '{Cluster.Staging}/pki/etcd/ca.crt' -CAkey '{elsewhere}' -days 365 -copy_extensions copy {more}"
-                + $" -out '{signed}/{request.Name.Replace('/', '-')}.crt'"], null, TimeSpan.FromSeconds(20)).RequireSuccess();
+        void Sign(EtcdCertificateRequest request, string more)
+            => LocalProgram.Run(
+                "sh",
+                [
+                    "-c",
+                    $"openssl x509 -req -in '{request.Path}' -CA '{Cluster.Staging}/pki/etcd/ca.crt' -CAkey '{elsewhere}' "
+                        + $"-days 365 -copy_extensions copy {more}"
+                        + $" -out '{signed}/{request.Name.Replace('/', '-')}.crt'",
+                ],
+                null,
+                TimeSpan.FromSeconds(20)).RequireSuccess();
     }
 
     [LabFact]
@@ -203,14 +213,20 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     // OpenSSL omits the leading zero byte that marks a serial number as positive.
-    private static string Serial(string number) => "serial=" + (number.StartsWith("00", StringComparison.Ordinal) ? number[2..] : number) + "\n";
+    private static string Serial(string number)
+        => "serial=" + (number.StartsWith("00", StringComparison.Ordinal) ? number[2..] : number) + "\n";
 
     // The handshake and certificate that OpenSSL sees on a port.
     private string Shown(LabHost host, int port)
     {
-        string connect = $"openssl s_client -connect {host.Address}:{port} -CAfile '{Cluster.Staging}/pki/etcd/ca.crt' -verify_ip {host.Address} < /dev/null 2>&1";
+        string connect =
+            $"openssl s_client -connect {host.Address}:{port} -CAfile '{Cluster.Staging}/pki/etcd/ca.crt' "
+            + $"-verify_ip {host.Address} < /dev/null 2>&1";
         return LocalProgram.Run(
-            "sh", ["-c", $"seen=$({connect}); printf '%s\\n' \"$seen\"; printf '%s\\n' \"$seen\" | openssl x509 -noout -serial -text"], null, TimeSpan.FromSeconds(20)).Output;
+            "sh",
+            ["-c", $"seen=$({connect}); printf '%s\\n' \"$seen\"; printf '%s\\n' \"$seen\" | openssl x509 -noout -serial -text"],
+            null,
+            TimeSpan.FromSeconds(20)).Output;
     }
 
     private string[] Processes() => [.. Hosts.Select(h => h.Processes())];

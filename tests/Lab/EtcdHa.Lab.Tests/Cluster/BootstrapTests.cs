@@ -93,7 +93,8 @@ public sealed class BootstrapTests(OwnClusters clusters)
         Hosts[1].Ctl("for lease in $(seq 12); do ctl lease grant 600; done");
 
         Assert.Equal("DataInconsistent", folder.ErrorOf("T | Start-EtcdMember -Member infra0"));
-        Assert.DoesNotContain(folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), row => row.Consistency == EtcdDataState.Consistent);
+        Assert.DoesNotContain(
+            folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), row => row.Consistency == EtcdDataState.Consistent);
     }
 
     [LabFact]

@@ -32,7 +32,8 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
         string[] before = [.. Hosts.Select(Etcd)];
         using (Hosts[2].Inject("systemctl stop kubelet", "systemctl start kubelet"))
         {
-            Assert.Equal(["PreflightFailed"], Run("$changed | Install-EtcdCluster -Confirm:$false -StagingPath $staging", ScriptTimeout).ErrorIds);
+            Assert.Equal(
+                ["PreflightFailed"], Run("$changed | Install-EtcdCluster -Confirm:$false -StagingPath $staging", ScriptTimeout).ErrorIds);
         }
 
         Assert.Equal(before, Hosts.Select(Etcd));
@@ -49,13 +50,15 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
         second.Set("staging", other);
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        Task<ScriptResult> theirs = Task.Run(() => second.Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging", ScriptTimeout));
+        Task<ScriptResult> theirs =
+            Task.Run(() => second.Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging", ScriptTimeout));
         ScriptResult ours = Run("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", ScriptTimeout);
         ScriptResult[] both = [ours, await theirs];
 
         Assert.True(observer.Seen() is { MinHealthy: >= 2, MinProcesses: >= 2, FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Contains(both, result => result.Errors.Count == 0);
-        Assert.All(both.SelectMany(r => r.Errors), e => Assert.StartsWith("HostLocked,", e.FullyQualifiedErrorId, StringComparison.Ordinal));
+        Assert.All(
+            both.SelectMany(r => r.Errors), e => Assert.StartsWith("HostLocked,", e.FullyQualifiedErrorId, StringComparison.Ordinal));
         Run("$topology | Install-EtcdStaticPod -StagingPath $staging", ScriptTimeout).RequireNoErrors();
     }
 

@@ -36,7 +36,8 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
             echo '/var/lib/etcd.disk /var/lib/etcd none bind,nofail 0 0' >> /etc/fstab
             {Start}
             """,
-            $"{Stop}; sed -i /etcd.disk/d /etc/fstab; umount -l /var/lib/etcd || :; rm -r /var/lib/etcd; mv /var/lib/etcd.disk /var/lib/etcd; {Start}");
+            $"{Stop}; sed -i /etcd.disk/d /etc/fstab; umount -l /var/lib/etcd || :; rm -r /var/lib/etcd; "
+                + $"mv /var/lib/etcd.disk /var/lib/etcd; {Start}");
 
         Assert.Equal("DataUnavailable", All<EtcdMemberStatus>($"Get-EtcdMember -Member {host.Name}").Single().State.ToString());
         Assert.Collection(
@@ -48,7 +49,9 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
             row => row is { Check: EtcdHostCheckKind.DataDirectory, Severity: EtcdCheckSeverity.Error });
         Assert.Equal(["DataDirectoryNotMounted"], Errors($"Repair-EtcdMember -Member {host.Name} -Confirm:$false"));
         Assert.Equal(["DataDirectoryNotMounted"], Errors("Install-EtcdCluster -Confirm:$false"));
-        Assert.Equal(["DataDirectoryNotMounted"], Errors($"Restore-EtcdCluster -FromMember infra0 -ClusterName '{Cluster.Topology}' -Confirm:$false"));
+        Assert.Equal(
+            ["DataDirectoryNotMounted"],
+            Errors($"Restore-EtcdCluster -FromMember infra0 -ClusterName '{Cluster.Topology}' -Confirm:$false"));
 
         host.Root($"{Stop}; mount /var/lib/etcd; {Start}");
         host.Settle();

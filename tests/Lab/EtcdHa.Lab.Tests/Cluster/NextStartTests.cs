@@ -63,7 +63,9 @@ public sealed class NextStartTests : IDisposable
 
         _session.Set("backups", _staging + "-backups");
         EtcdSnapshot booted = _session
-            .Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging | Test-EtcdSnapshot -Topology $topology -StagingPath $staging -Boot")
+            .Run(
+                "$topology | Backup-EtcdCluster $backups -StagingPath $staging "
+                + "| Test-EtcdSnapshot -Topology $topology -StagingPath $staging -Boot")
             .RequireNoErrors().As<EtcdSnapshot>().Single();
         Assert.Equal((3, true), (booted.Keys, booted.Boot!.HasSameData));
     }
@@ -78,7 +80,8 @@ public sealed class NextStartTests : IDisposable
         Assert.Equal(["ForceNewClusterSet"], Errors($"Add-EtcdMember infra1={others[0].Address} -Confirm:$false"));
         Assert.Contains(
             _session.Run("$topology | Import-EtcdCluster -StagingPath \"$staging-imported\"").RequireNoErrors().Warnings,
-            warning => warning.Contains("force-new-cluster", StringComparison.Ordinal) && !warning.Contains('\n', StringComparison.Ordinal));
+            warning => warning.Contains("force-new-cluster", StringComparison.Ordinal)
+                && !warning.Contains('\n', StringComparison.Ordinal));
         Assert.Contains("force-new-cluster", One<EtcdClusterStatus>("Get-EtcdCluster").Reason, StringComparison.Ordinal);
         Succeed("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss -HealthTimeout 15");
         first.Root($"! grep force-new-cluster {Manifest}");
@@ -106,7 +109,8 @@ public sealed class NextStartTests : IDisposable
         host.Root("systemctl stop kubelet");
         Assert.Equal(["KubeletBelongsToCluster"], Errors("Install-EtcdKubeletService -Confirm:$false -AllowQuorumLoss"));
         Assert.Equal(before, host.Fingerprint());
-        Assert.Contains(All<EtcdHostCheck>("Test-EtcdHost"), row => row is { Check: EtcdHostCheckKind.Kubelet, Severity: EtcdCheckSeverity.Error });
+        Assert.Contains(
+            All<EtcdHostCheck>("Test-EtcdHost"), row => row is { Check: EtcdHostCheckKind.Kubelet, Severity: EtcdCheckSeverity.Error });
     }
 
     internal static string[] ErrorsOf(ScriptResult result)

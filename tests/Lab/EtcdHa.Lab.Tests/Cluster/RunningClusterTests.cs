@@ -27,10 +27,14 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Run("$topology | Install-EtcdStaticPod -StagingPath $staging", ScriptTimeout).RequireNoErrors();
         Assert.Equal(requested + 1, Session.Questions.Count);
         RequireUp(observer);
-        Assert.Equal([EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Unchanged], pods.OrderBy(p => p.Member.Name, StringComparer.Ordinal).Select(p => p.Status));
-        Assert.Equal(own.Replace("cluster-state=new", "cluster-state=existing", StringComparison.Ordinal), Hosts[0].Root($"cat {Manifest}") + "\n");
+        Assert.Equal(
+            [EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Unchanged],
+            pods.OrderBy(p => p.Member.Name, StringComparer.Ordinal).Select(p => p.Status));
+        Assert.Equal(
+            own.Replace("cluster-state=new", "cluster-state=existing", StringComparison.Ordinal), Hosts[0].Root($"cat {Manifest}") + "\n");
 
-        static string WithExtraFlag(string manifest) => manifest.Replace("    - etcd\n", "    - etcd\n    - --max-wals=7\n", StringComparison.Ordinal);
+        static string WithExtraFlag(string manifest)
+            => manifest.Replace("    - etcd\n", "    - etcd\n    - --max-wals=7\n", StringComparison.Ordinal);
     }
 
     // Each member is down for 16 s, and its old etcd keeps answering for a while after the manifest has changed.
@@ -66,7 +70,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             ])
         {
             Session.Set("changed", changed);
-            foreach (string command in (string[])["Get-EtcdPlan", "Install-EtcdStaticPod -SkipFileCheck", "Install-EtcdCluster -SkipHostCheck -Confirm:$false"])
+            foreach (string command in
+                (string[])["Get-EtcdPlan", "Install-EtcdStaticPod -SkipFileCheck", "Install-EtcdCluster -SkipHostCheck -Confirm:$false"])
             {
                 ScriptResult refused = Run($"$changed | {command} -StagingPath $staging");
                 Assert.Contains(refused.Errors, e => e.FullyQualifiedErrorId.StartsWith(refusal, StringComparison.Ordinal));
@@ -86,7 +91,9 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
         ScriptResult failed = Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging -HealthTimeout 15", ScriptTimeout);
 
-        Assert.Equal(["ManifestRolledBack", "MemberSkipped", "MemberSkipped"], failed.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["ManifestRolledBack", "MemberSkipped", "MemberSkipped"],
+            failed.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]).Order(StringComparer.Ordinal));
         RequireUp(observer);
         Assert.Equal(before, Hosts.Select(h => h.Sha256(Manifest)));
     }
@@ -124,7 +131,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         const string Restart = "Restart-EtcdMember -AllowQuorumLoss";
         using (Hosts[2].Inject($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
         {
-            Assert.Single(Run<EtcdMemberRestart>($"$topology | {Restart} -Member infra0 -HealthTimeout 15 -StagingPath $staging -Confirm:$false"));
+            Assert.Single(
+                Run<EtcdMemberRestart>($"$topology | {Restart} -Member infra0 -HealthTimeout 15 -StagingPath $staging -Confirm:$false"));
             Assert.Contains(Run<EtcdRunJournal>("$topology | Get-EtcdRunJournal -StagingPath $staging"), run => run.Command == Restart);
         }
 
@@ -137,14 +145,16 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         // A member that only SSH can reach is queried through SSH. A member that nothing can reach may or may not be part of the quorum.
         using (Firewall.Drop($"ip daddr {Hosts[1].Address} tcp dport 2379"))
         {
-            EtcdQuorum seen = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
+            EtcdQuorum seen =
+                Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
             Assert.Equal((3, 3, 2, 1), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
         }
 
         using (Faults.WithoutSsh(Hosts[2]))
         using (Firewall.Drop($"ip daddr {Hosts[2].Address} tcp dport 2379"))
         {
-            EtcdQuorum seen = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
+            EtcdQuorum seen =
+                Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
             Assert.Equal((2, 1, true), (seen.Serving, seen.Unknown, seen.HasQuorum));
             RequireRefused("Uninstall-EtcdMember -Member infra0", "RemovalBreaksQuorum");
         }
@@ -172,7 +182,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         {
             try
             {
-                id = Etcdctl.Run(Hosts[0], Cluster.Topology, endpoint, "member add infra9 --peer-urls=https://10.0.0.99:2380").Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+                id = Etcdctl.Run(Hosts[0], Cluster.Topology, endpoint, "member add infra9 --peer-urls=https://10.0.0.99:2380")
+                    .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
             }
             catch (InvalidOperationException) when (attempt < 30)
             {
@@ -183,7 +194,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         try
         {
             await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
-            EtcdQuorum seen = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
+            EtcdQuorum seen =
+                Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
             Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
             RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumAtRisk");
             RequireRefused("Uninstall-EtcdMember -Member infra1", "RemovalBreaksQuorum");
@@ -201,7 +213,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         string[] before = [.. Hosts.Select(h => h.Root("pgrep -x etcd"))];
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        IReadOnlyList<EtcdMemberRestart> restarts = Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", ScriptTimeout);
+        IReadOnlyList<EtcdMemberRestart> restarts =
+            Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", ScriptTimeout);
 
         RequireUp(observer);
         Assert.Equal(3, restarts.Count);
@@ -219,7 +232,13 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         using (Hosts[1].Inject(Out, Back))
         using (Hosts[2].Inject(Out, Back))
         {
-            foreach (string command in (string[])["Add-EtcdMember infra9=10.0.0.99", "Remove-EtcdMember -Member infra1", "Repair-EtcdMember -Member infra1", "Set-EtcdMember -Member infra1 -NewName web"])
+            foreach (string command in (string[])
+            [
+                "Add-EtcdMember infra9=10.0.0.99",
+                "Remove-EtcdMember -Member infra1",
+                "Repair-EtcdMember -Member infra1",
+                "Set-EtcdMember -Member infra1 -NewName web",
+            ])
             {
                 RequireRefused(command, "MemberListUnavailable");
             }
@@ -257,7 +276,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }
 
         Assert.Equal(before, Hosts[1].Processes());
-        Assert.Single(Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", ScriptTimeout));
+        Assert.Single(
+            Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", ScriptTimeout));
     }
 
     private static void RequireUp(ClusterWatch observer)
@@ -279,8 +299,12 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     private void Rewrite(LabHost host, string manifest)
     {
         string before = host.Root("pgrep -x etcd");
-        host.Root($"base64 -d > /root/etcd.yaml <<'END'\n{Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(manifest))}\nEND\nchmod 0600 /root/etcd.yaml; mv /root/etcd.yaml {Manifest}");
-        host.Root($"for i in $(seq 300); do now=$(pgrep -x etcd || true); [ -z \"$now\" ] || [ \"$now\" = {before} ] || exit 0; sleep 0.1; done; exit 1");
+        host.Root(
+            $"base64 -d > /root/etcd.yaml <<'END'\n{Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(manifest))}\nEND\n"
+            + $"chmod 0600 /root/etcd.yaml; mv /root/etcd.yaml {Manifest}");
+        host.Root(
+            $"for i in $(seq 300); do now=$(pgrep -x etcd || true); "
+            + $"[ -z \"$now\" ] || [ \"$now\" = {before} ] || exit 0; sleep 0.1; done; exit 1");
         RequireHealthy();
     }
 }

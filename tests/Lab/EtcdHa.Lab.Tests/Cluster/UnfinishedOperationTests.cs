@@ -78,7 +78,8 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     [LabFact]
     public void Only_an_upgrade_changes_the_minor_version_and_a_held_upgrade_can_be_rolled_back()
     {
-        using OperatorFolder folder = OperatorFolder.Build(clusters.Reset(), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14", keyAlgorithm: "RSA-2048");
+        using OperatorFolder folder =
+            OperatorFolder.Build(clusters.Reset(), imageTag: "3.4.23-0", kubernetesVersion: "v1.30.14", keyAlgorithm: "RSA-2048");
         HostChangingCommands.Prepare(folder);
         Assert.Equal("MinorVersionChange", folder.ErrorOf("$t = T; $t.ImageTag = '3.5.16-0'; $t | Install-EtcdCluster -WhatIf"));
 
@@ -112,7 +113,10 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         folder.RunAndKill(add, spare, "[ -e /etc/kubernetes/pki/etcd/ca.crt ]");
         folder.Succeed("T | Unlock-EtcdHost");
         spare.Root("rm -f /run/etcdha/lock");
-        Assert.Contains($"-NewMember 'infra3={spare.Address}'", colleague.Run("T | Install-EtcdCluster").Errors[0].ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains(
+            $"-NewMember 'infra3={spare.Address}'",
+            colleague.Run("T | Install-EtcdCluster").Errors[0].ErrorDetails.RecommendedAction,
+            StringComparison.Ordinal);
         HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
         {
             ["Add-EtcdMember"] = "MemberListMismatch",

@@ -57,7 +57,8 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
 
         Change("Update-EtcdCluster -EtcdVersion 3.5.30 -AllowQuorumLoss");
         Change($"Add-EtcdMember {hosts[1].Name}={hosts[1].Address}");
-        hosts[1].Root($"rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done; rm -r /var/lib/etcd/member {KubeletConfig}");
+        hosts[1].Root(
+            $"rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done; rm -r /var/lib/etcd/member {KubeletConfig}");
         Change("Restore-EtcdCluster -FromMember infra0 -ClusterName 'infra0,infra1'");
 
         Assert.Empty(WithCaKey(hosts));

@@ -33,7 +33,8 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
             """);
         Assert.True(findings.Count == 1, string.Join('\n', findings));
         Assert.StartsWith($"Warning {target} ", findings[0], StringComparison.Ordinal);
-        Assert.Contains($"apiserver-etcd-client on {target}</p>", Run<string>("Get-Content \"$staging.html\" -Raw").Single(), StringComparison.Ordinal);
+        Assert.Contains(
+            $"apiserver-etcd-client on {target}</p>", Run<string>("Get-Content \"$staging.html\" -Raw").Single(), StringComparison.Ordinal);
 
         ScriptResult renewed = Run(Renew).RequireNoErrors();
         Assert.Equal([target], renewed.As<object>().OfType<EtcdCertificateRenewal>().Select(r => r.HostName));

@@ -24,13 +24,18 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
         EtcdClientFiles second = Assert.Single(Run<EtcdClientFiles>(copy));
 
         Assert.Equal((EtcdChange.Created, EtcdChange.Unchanged), (first.Status, second.Status));
-        EtcdRunJournal journal = Run<EtcdRunJournal>("$topology | Get-EtcdRunJournal -Member infra2 -StagingPath $staging").First(r => r.Member is not null);
+        EtcdRunJournal journal =
+            Run<EtcdRunJournal>("$topology | Get-EtcdRunJournal -Member infra2 -StagingPath $staging").First(r => r.Member is not null);
         Assert.Equal(("Copy-EtcdClientFiles", EtcdRunState.Completed), (journal.Command, journal.State));
         Assert.Equal(
-            $"{Directory}/apiserver-etcd-client.crt 644 root:root\n{Directory}/apiserver-etcd-client.key 600 root:root\n{Directory}/etcd/ca.crt 644 root:root",
+            $"{Directory}/apiserver-etcd-client.crt 644 root:root\n{Directory}/apiserver-etcd-client.key 600 root:root\n"
+                + $"{Directory}/etcd/ca.crt 644 root:root",
             Hosts[2].Root($"find {Directory} -type f -printf '%p %m %u:%g\\n' | sort"));
-        Assert.StartsWith("{\"health\":\"true\"", Hosts[2].Root(
-            $"curl -sS --cacert {first.CaFile} --cert {first.CertFile} --key {first.KeyFile} https://{Hosts[0].Address}:2379/health"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "{\"health\":\"true\"",
+            Hosts[2].Root(
+                $"curl -sS --cacert {first.CaFile} --cert {first.CertFile} --key {first.KeyFile} https://{Hosts[0].Address}:2379/health"),
+            StringComparison.Ordinal);
     }
 
     [LabFact]
@@ -38,7 +43,8 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     {
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
 
-        IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -Client ApiServer -CommandTimeout 20");
+        IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>(
+            $"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -Client ApiServer -CommandTimeout 20");
 
         Assert.Equal(Hosts.Select(h => h.Name), rows.Select(r => r.Member!.Name));
         Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
@@ -49,10 +55,12 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     public void A_member_blocked_from_a_control_plane_host_is_unhealthy_only_from_that_host()
     {
         using IDisposable closed = Hosts[2].Inject(
-            $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; add rule ip etcdha_test out ip daddr {Hosts[0].Address} tcp dport 2379 reject with tcp reset'",
+            $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; "
+                + $"add rule ip etcdha_test out ip daddr {Hosts[0].Address} tcp dport 2379 reject with tcp reset'",
             "nft delete table ip etcdha_test");
 
-        IReadOnlyList<EtcdEndpointHealth> from = Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -CommandTimeout 20");
+        IReadOnlyList<EtcdEndpointHealth> from =
+            Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -CommandTimeout 20");
 
         Assert.Equal([false, true, true], from.Select(r => r.Healthy));
         Assert.Matches($"^{Hosts[0].Address}:2379 .* {Target}: ", from[0].Error);
@@ -68,7 +76,9 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
             $other | Test-EtcdClusterHealth -CaPath $pki/ca.crt -CertificatePath $pki/healthcheck-client.crt -KeyPath $pki/healthcheck-client.key
             """).RequireNoErrors();
 
-        string[] warnings = [.. result.Warnings.Where(w => w.Contains($" {Cluster.Built.Health[0].ClusterId}", StringComparison.Ordinal) && w.Contains("initial-cluster-token", StringComparison.Ordinal))];
+        string[] warnings = [.. result.Warnings.Where(
+            w => w.Contains($" {Cluster.Built.Health[0].ClusterId}", StringComparison.Ordinal)
+                && w.Contains("initial-cluster-token", StringComparison.Ordinal))];
         Assert.Equal(Hosts.Count, warnings.Length);
         Assert.All(Hosts, host => Assert.Single(warnings, w => w.StartsWith(host.Name, StringComparison.Ordinal)));
         Assert.All(result.As<EtcdEndpointHealth>(), row => Assert.True(row is { Healthy: true, Warning.Length: > 0 }));

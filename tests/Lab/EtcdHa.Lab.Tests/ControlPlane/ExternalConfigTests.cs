@@ -55,7 +55,8 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         string before = Hosts[2].Fingerprint();
         Assert.Empty(Run(Update + " -WhatIf").RequireNoErrors().Output);
         using (Hosts[2].Inject(
-            $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; add rule ip etcdha_test out ip daddr {Hosts[1].Address} tcp dport 2379 reject with tcp reset'",
+            $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; "
+                + $"add rule ip etcdha_test out ip daddr {Hosts[1].Address} tcp dport 2379 reject with tcp reset'",
             "nft delete table ip etcdha_test"))
         {
             Assert.Equal("ApiServerEndpointCheckFailed", IdOf(Refusal(Update)));
@@ -66,10 +67,14 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         Hosts[2].Root($"echo {Hosts[1].Address} > /run/apiserver-refuses");
         Assert.Equal("ApiServerRestartTimeout", IdOf(Refusal(Update + " -Timeout 10")));
         Assert.Equal(manifest, Hosts[2].Root("cat " + ApiServer.Manifest));
-        Hosts[2].Root("until curl -ksS https://127.0.0.1:6443/readyz | grep -q ok; do sleep 0.2; done; echo nothing > /run/apiserver-refuses; rm /etc/kubernetes/kube-apiserver.yaml.*");
+        Hosts[2].Root(
+            "until curl -ksS https://127.0.0.1:6443/readyz | grep -q ok; do sleep 0.2; done; echo nothing > /run/apiserver-refuses; "
+            + "rm /etc/kubernetes/kube-apiserver.yaml.*");
 
         IReadOnlyList<EtcdExternalConfigUpdate> updated = Run<EtcdExternalConfigUpdate>(Update);
-        Assert.Equal([(EtcdExternalSource.Manifest, EtcdChange.Updated), (EtcdExternalSource.KubeadmConfig, EtcdChange.Updated)], updated.Select(u => (u.Source, u.Status)));
+        Assert.Equal(
+            [(EtcdExternalSource.Manifest, EtcdChange.Updated), (EtcdExternalSource.KubeadmConfig, EtcdChange.Updated)],
+            updated.Select(u => (u.Source, u.Status)));
         Assert.All(updated, u => Assert.Equal(New, string.Join(',', u.Endpoints)));
         Assert.Equal(manifest.Replace(Old, New, StringComparison.Ordinal), Hosts[2].Root("cat " + ApiServer.Manifest));
         Assert.Equal(manifest, Hosts[2].Root("cat /etc/kubernetes/kube-apiserver.yaml.*"));
@@ -91,7 +96,8 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         Assert.Equal("ApiServerNotFound", IdOf(Refusal(Update)));
         using IDisposable other = Hosts[2].Inject(
-            $"printf 'spec: {{containers: [{{command: [kube-apiserver, \"--etcd-servers={Gone}\"]}}]}}\\n' > {ApiServer.Manifest}", "rm " + ApiServer.Manifest);
+            $"printf 'spec: {{containers: [{{command: [kube-apiserver, \"--etcd-servers={Gone}\"]}}]}}\\n' > {ApiServer.Manifest}",
+            "rm " + ApiServer.Manifest);
         string before = Hosts[2].Fingerprint();
 
         Assert.Equal("ApiServerUsesOtherEtcd", IdOf(Refusal(Update)));

@@ -28,8 +28,11 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
         Write();
         RequireEndState();
-        Assert.All(_hosts.Take(3), host => Assert.Empty(host.Root("find /etc /home -name '.etcdha.*'; cat /run/etcdha/lock 2>/dev/null || true")));
-        Assert.All(_hosts.Take(3), host => Assert.DoesNotContain("PRIVATE KEY", host.Root("cat /var/lib/etcdha/runs/*"), StringComparison.Ordinal));
+        Assert.All(
+            _hosts.Take(3), host => Assert.Empty(host.Root("find /etc /home -name '.etcdha.*'; cat /run/etcdha/lock 2>/dev/null || true")));
+        Assert.All(
+            _hosts.Take(3),
+            host => Assert.DoesNotContain("PRIVATE KEY", host.Root("cat /var/lib/etcdha/runs/*"), StringComparison.Ordinal));
         Assert.DoesNotContain("PRIVATE KEY", File.ReadAllText(Path.Combine(Folder.Staging, "journal.jsonl")), StringComparison.Ordinal);
     }
 
@@ -85,7 +88,8 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
         await InterruptAsync("Update-EtcdCluster -EtcdVersion 3.5.30", [0, 1, 2], minHealthy: 2);
 
-        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
+        Assert.Equal(
+            ["3.5.30", "3.5.30", "3.5.30"], Folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
     }
 
     [LabFact]
@@ -107,7 +111,8 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         await InterruptAsync("Remove-EtcdMember -Member infra2", [0, 1], minHealthy: 2, "MemberNotFound");
 
         Assert.Equal(3, Voters());
-        _hosts[2].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
+        _hosts[2].Root(
+            "if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
     }
 
     [LabFact]
@@ -126,8 +131,12 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         const string Address = "10.0.0.57";
         Build();
         string known = Path.GetDirectoryName(Folder.Path) + "/known_hosts";
-        File.WriteAllText(known, File.ReadAllText(LabEnvironment.KnownHosts).Replace(_hosts[2].Address + ",", $"{_hosts[2].Address},{Address},", StringComparison.Ordinal));
-        File.WriteAllText(Folder.TopologyFile, File.ReadAllText(Folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
+        File.WriteAllText(
+            known,
+            File.ReadAllText(LabEnvironment.KnownHosts)
+                .Replace(_hosts[2].Address + ",", $"{_hosts[2].Address},{Address},", StringComparison.Ordinal));
+        File.WriteAllText(
+            Folder.TopologyFile, File.ReadAllText(Folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
         using IDisposable second = _hosts[2].Inject($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
 
         await InterruptAsync($"Set-EtcdMember -Member infra2 -Address {Address}", [0, 1], minHealthy: 2);
@@ -144,7 +153,8 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
         Interrupt("Update-EtcdExternalConfig", () => { });
 
-        Assert.All(Folder.Succeed("T | Test-EtcdExternalConfig").As<EtcdExternalEndpoint>(), row => Assert.Equal(EtcdExternalState.Ok, row.State));
+        Assert.All(
+            Folder.Succeed("T | Test-EtcdExternalConfig").As<EtcdExternalEndpoint>(), row => Assert.Equal(EtcdExternalState.Ok, row.State));
     }
 
     [LabFact]
@@ -276,7 +286,9 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
         Interrupt("Uninstall-EtcdCluster", () => { });
 
-        Assert.All(_hosts.Take(3), host => host.Root("if pgrep -x etcd; then exit 1; fi; test ! -e /var/lib/etcd/member && ls -d /var/lib/etcd.*/member"));
+        Assert.All(
+            _hosts.Take(3),
+            host => host.Root("if pgrep -x etcd; then exit 1; fi; test ! -e /var/lib/etcd/member && ls -d /var/lib/etcd.*/member"));
     }
 
     // The data has been replaced when the next phase starts, but the topology still describes the old cluster.
@@ -315,7 +327,8 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
         await InterruptAsync("Update-EtcdCluster -EtcdVersion 3.5.30", [0, 1, 2], minHealthy: 2);
 
-        Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
+        Assert.Equal(
+            ["3.5.30", "3.5.30", "3.5.30"], Folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>().Select(r => r.Version));
     }
 
     // The member has been removed when the next phase starts.
@@ -341,12 +354,14 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         "rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done; rm -rf /var/lib/etcd/member"));
 
     private void Build(string imageTag = "$lab.ImageTag")
-        => _interrupter.Folder = OperatorFolder.Build(Path.Combine(clusters.Reset(), "operator"), imageTag: imageTag, kubernetesVersion: "v1.31.14");
+        => _interrupter.Folder =
+            OperatorFolder.Build(Path.Combine(clusters.Reset(), "operator"), imageTag: imageTag, kubernetesVersion: "v1.31.14");
 
     // A certificate or key is either absent, or has the bytes of the staging folder's.
     private void RequireCompleteCertificates()
     {
-        const string Hashes = "cd /etc/kubernetes 2>/dev/null && find pki -name '.*' -prune -o -type f -exec sha256sum {} + 2>/dev/null || true";
+        const string Hashes =
+            "cd /etc/kubernetes 2>/dev/null && find pki -name '.*' -prune -o -type f -exec sha256sum {} + 2>/dev/null || true";
         foreach (string line in _hosts[0].Root(Hashes).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             string staged = Path.Combine(Folder.Staging, line.EndsWith("/ca.key", StringComparison.Ordinal) ? "" : "infra0", line[66..]);
@@ -368,10 +383,12 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     // The watched members must accept writes throughout.
     private async Task InterruptAsync(string command, int[] watched, int minHealthy, string? finishedError = null)
     {
-        await using (ClusterWatch observer = await ClusterWatch.StartAsync([.. watched.Select(i => _hosts[i])], Path.GetDirectoryName(Folder.Path)!))
+        await using (ClusterWatch observer =
+            await ClusterWatch.StartAsync([.. watched.Select(i => _hosts[i])], Path.GetDirectoryName(Folder.Path)!))
         {
             Interrupt(command, Write, finishedError);
-            Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 } seen && seen.MinHealthy >= minHealthy, observer.Seen().ToString());
+            Assert.True(
+                observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 } seen && seen.MinHealthy >= minHealthy, observer.Seen().ToString());
         }
 
         RequireEndState();

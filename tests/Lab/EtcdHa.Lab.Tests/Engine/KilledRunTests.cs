@@ -37,7 +37,8 @@ public sealed class KilledRunTests(OwnClusters clusters)
             result = other.Run(Install);
         }
 
-        Assert.Contains(result.RequireNoErrors().Warnings, w => w.Contains("an earlier EtcdHa command was interrupted, ", StringComparison.Ordinal));
+        Assert.Contains(
+            result.RequireNoErrors().Warnings, w => w.Contains("an earlier EtcdHa command was interrupted, ", StringComparison.Ordinal));
         other.RequireNoDrift();
     }
 

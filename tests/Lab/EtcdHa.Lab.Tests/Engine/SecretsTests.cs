@@ -40,14 +40,21 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         string[] secrets =
         [
             .. new[] { LabEnvironment.OperatorPassword, Passphrase, Wrong }.SelectMany(Secrets.OfPassword),
-            .. Secrets.OfKeys(Path.Combine(work, "files")), .. Secrets.OfFile(LabEnvironment.Key), .. Secrets.OfFile(Path.Combine(work, "encrypted-key")),
+            .. Secrets.OfKeys(Path.Combine(work, "files")),
+            .. Secrets.OfFile(LabEnvironment.Key),
+            .. Secrets.OfFile(Path.Combine(work, "encrypted-key")),
         ];
         Secrets.RequireAbsent("what was said", output, secrets);
         Secrets.RequireAbsent("the transcript", transcript, secrets);
         Secrets.RequireAbsent("a process", processes, secrets);
-        Assert.All(hosts, host => Secrets.RequireAbsent(host.Name, host.Root(
-            "cat /var/lib/etcdha/runs/*; journalctl --no-pager -q -o cat; cat /run/etcdha/* /var/log/auth.log /var/log/sudo* 2>/dev/null || :; ls -laR /tmp /var/tmp 2>/dev/null || :"), secrets));
-        string[] files = [.. Directory.EnumerateFiles(work, "*", SearchOption.AllDirectories).Where(f => !f.EndsWith("key", StringComparison.Ordinal))];
+        Assert.All(hosts, host => Secrets.RequireAbsent(
+            host.Name,
+            host.Root(
+                "cat /var/lib/etcdha/runs/*; journalctl --no-pager -q -o cat; "
+                + "cat /run/etcdha/* /var/log/auth.log /var/log/sudo* 2>/dev/null || :; ls -laR /tmp /var/tmp 2>/dev/null || :"),
+            secrets));
+        string[] files =
+            [.. Directory.EnumerateFiles(work, "*", SearchOption.AllDirectories).Where(f => !f.EndsWith("key", StringComparison.Ordinal))];
         Assert.All(["report.json", "report.html"], name => Assert.Contains(Path.Combine(work, name), files));
         Assert.All(files, file => Secrets.RequireAbsent(file, File.ReadAllText(file), secrets));
     }
@@ -60,7 +67,8 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         string key = Path.Combine(work, "encrypted-key");
         File.Copy(LabEnvironment.Key, key);
         File.SetUnixFileMode(key, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        LocalProgram.Run("ssh-keygen", ["-q", "-p", "-P", "", "-N", Passphrase, "-f", key], null, TimeSpan.FromSeconds(20)).RequireSuccess();
+        LocalProgram.Run("ssh-keygen", ["-q", "-p", "-P", "", "-N", Passphrase, "-f", key], null, TimeSpan.FromSeconds(20))
+            .RequireSuccess();
         _session.Set("work", work);
         _session.Set("staging", Path.Combine(work, "files"));
         _session.Set("hosts", hosts);
@@ -115,11 +123,15 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     // Errors print more details than successful commands do.
     private void Failures()
     {
-        RunAndRecord("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "SudoPasswordIncorrect");
+        RunAndRecord(
+            "$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say",
+            "SudoPasswordIncorrect");
         RunAndRecord("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $wrong -SudoPassword $sudo @say", "Ssh");
         RunAndRecord("$topology | Get-EtcdPlan -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "");
         RunAndRecord("$byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $wrongLogin -SudoPassword $sudo @say", "Ssh");
-        RunAndRecord("$Error | ForEach-Object { \"$_ $($_.Exception) $($_.ErrorDetails) $($_.ErrorDetails.RecommendedAction) $($_.ScriptStackTrace)\"; $_.TargetObject }");
+        RunAndRecord(
+            "$Error | ForEach-Object "
+            + "{ \"$_ $($_.Exception) $($_.ErrorDetails) $($_.ErrorDetails.RecommendedAction) $($_.ScriptStackTrace)\"; $_.TargetObject }");
     }
 
     // Runs a script, displays its output as the console would, and keeps every stream.

@@ -18,7 +18,8 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
             printf '#!/bin/sh\nexec sleep 647\n' > /usr/local/bin/lab-keys; chmod 0755 /usr/local/bin/lab-keys
             printf 'AuthorizedKeysCommand /usr/local/bin/lab-keys\nAuthorizedKeysCommandUser root\nMatch User operator\nAuthorizedKeysFile none\n' > /etc/ssh/sshd_config.d/zz-lab-test.conf
             systemctl restart ssh
-            """, "rm -f /etc/ssh/sshd_config.d/zz-lab-test.conf /usr/local/bin/lab-keys; systemctl restart ssh; pkill -f '^sleep 647' || :");
+            """,
+            "rm -f /etc/ssh/sshd_config.d/zz-lab-test.conf /usr/local/bin/lab-keys; systemctl restart ssh; pkill -f '^sleep 647' || :");
         Use(new EtcdSshTarget(Host.Address, 22, "operator"));
         Stop("$other | Test-EtcdMemberFiles -StagingPath $staging", () => Wait("sleep 647"));
     }
@@ -119,7 +120,9 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         RequireNoTemporaryFile();
         RequireGone("^sleep 4$");
         slow.Dispose();
-        Assert.All(Run<EtcdFileCheck>($"$topology | Test-EtcdMemberFiles -StagingPath $staging -Member {Host.Name}"), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
+        Assert.All(
+            Run<EtcdFileCheck>($"$topology | Test-EtcdMemberFiles -StagingPath $staging -Member {Host.Name}"),
+            r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
     }
 
     private void RequireNoTemporaryFile()
@@ -131,7 +134,10 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         => Eventually(() => Hosts.All(host => host.Root("cat /run/etcdha/lock 2>/dev/null || :").Length == 0), "a lock is left");
 
     private void RequireGone(string pattern) =>
-        Eventually(() => Host.TryRoot($"pgrep -f '{pattern}'").Output.Length == 0, pattern + " goes on", () => Host.TryRoot("ps -eo pid,ppid,stat,etimes,args --forest").Output);
+        Eventually(
+            () => Host.TryRoot($"pgrep -f '{pattern}'").Output.Length == 0,
+            pattern + " goes on",
+            () => Host.TryRoot("ps -eo pid,ppid,stat,etimes,args --forest").Output);
 
     private void Wait(string process) => Host.Root($"until pgrep -f '^{process}' > /dev/null; do sleep 0.05; done");
 

@@ -14,19 +14,23 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["New-EtcdExternalConfig"] = "$topology | New-EtcdExternalConfig \"$work/external.yaml\" -WhatIf",
         ["New-EtcdStaticPodManifest"] = "$topology | New-EtcdStaticPodManifest -StagingPath \"$work/new\" -WhatIf",
         ["New-EtcdCertificateAuthority"] = "$topology | New-EtcdCertificateAuthority -StagingPath \"$work/new\" -WhatIf",
-        ["Import-EtcdCertificateAuthority"] = "Import-EtcdCertificateAuthority \"$staging/pki/etcd/ca.crt\" \"$staging/pki/etcd/ca.key\" -StagingPath \"$work/new\" -WhatIf",
+        ["Import-EtcdCertificateAuthority"] =
+            "Import-EtcdCertificateAuthority \"$staging/pki/etcd/ca.crt\" \"$staging/pki/etcd/ca.key\" -StagingPath \"$work/new\" -WhatIf",
         ["New-EtcdCertificateRequest"] = "$topology | New-EtcdCertificateRequest -StagingPath \"$work/new\" -WhatIf",
-        ["Import-EtcdCertificate"] = "$topology | Import-EtcdCertificate -Path \"$work/other/infra1/pki/etcd/server.crt\" -StagingPath \"$work/bare\" -WhatIf",
+        ["Import-EtcdCertificate"] =
+            "$topology | Import-EtcdCertificate -Path \"$work/other/infra1/pki/etcd/server.crt\" -StagingPath \"$work/bare\" -WhatIf",
         ["Import-EtcdCluster"] = "$topology | Import-EtcdCluster -StagingPath \"$work/imported\" -WhatIf",
         ["New-EtcdCertificateSet"] = "$topology | New-EtcdCertificateSet -StagingPath \"$work/new\" -WhatIf",
         ["Backup-EtcdCluster"] = "$topology | Backup-EtcdCluster \"$work/backups\" -StagingPath $staging -WhatIf",
-        ["Protect-EtcdSnapshot"] = "Protect-EtcdSnapshot \"$staging/pki/etcd/ca.crt\" -CertificatePath \"$staging/pki/etcd/ca.crt\" -WhatIf",
+        ["Protect-EtcdSnapshot"] =
+            "Protect-EtcdSnapshot \"$staging/pki/etcd/ca.crt\" -CertificatePath \"$staging/pki/etcd/ca.crt\" -WhatIf",
         ["Unprotect-EtcdSnapshot"] = "Unprotect-EtcdSnapshot \"$staging/pki/etcd/ca.crt\" -KeyPath \"$staging/pki/etcd/ca.key\" -WhatIf",
         ["Remove-EtcdBackup"] = "Remove-EtcdBackup \"$work\" -KeepLast 1 -WhatIf",
         ["Remove-EtcdStaging"] = "Remove-EtcdStaging \"$work/other\" -WhatIf",
         ["Install-EtcdKubeletService"] = "$otherKubelet | Install-EtcdKubeletService -WhatIf",
         ["Install-EtcdImage"] = "$older | Install-EtcdImage -WhatIf",
-        ["Copy-EtcdClientFiles"] = "$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget $target -CertificatesDirectory /etc/control-plane -WhatIf",
+        ["Copy-EtcdClientFiles"] =
+            "$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget $target -CertificatesDirectory /etc/control-plane -WhatIf",
         ["Copy-EtcdMemberFiles"] = "$topology | Copy-EtcdMemberFiles -StagingPath \"$work/other\" -ReplaceCa -WhatIf",
         ["Copy-EtcdBackup"] = "$topology | Copy-EtcdBackup \"$work/backups\" -StagingPath $staging -WhatIf",
         ["Remove-EtcdMember"] = "$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -WhatIf",
@@ -37,7 +41,9 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Unregister-EtcdBackupSchedule"] = "$topology | Unregister-EtcdBackupSchedule -StagingPath $staging -WhatIf",
         ["Restart-EtcdMember"] = "$topology | Restart-EtcdMember -StagingPath $staging -WhatIf",
         ["Stop-EtcdMember"] = "$topology | Stop-EtcdMember -Member infra2 -StagingPath $staging -WhatIf",
-        ["Test-EtcdSnapshot"] = $"Test-EtcdSnapshot '{BuiltModule.Root}/tests/EtcdHa.Core.Tests/golden/snapshots/3.5.30/snapshot.db' -Topology $topology -Boot -StagingPath $staging -WhatIf | Out-Null",
+        ["Test-EtcdSnapshot"] =
+            $"Test-EtcdSnapshot '{BuiltModule.Root}/tests/EtcdHa.Core.Tests/golden/snapshots/3.5.30/snapshot.db' -Topology $topology -Boot "
+            + $"-StagingPath $staging -WhatIf | Out-Null",
         ["Uninstall-EtcdMember"] = "$topology | Uninstall-EtcdMember -Member infra1 -WhatIf",
         ["Uninstall-EtcdCluster"] = "$topology | Uninstall-EtcdCluster -WhatIf",
         ["Unlock-EtcdHost"] = "$topology | Unlock-EtcdHost -WhatIf",
@@ -65,11 +71,19 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
             """).RequireNoErrors();
         Run("$plan = $changed | Get-EtcdPlan -StagingPath $staging").RequireNoErrors();
         Assert.False(Session.Get<EtcdPlan>("plan").Single().IsEmpty);
-        string[] changing = [.. Run("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name").RequireNoErrors().As<string>()];
+        string[] changing =
+        [
+            .. Run("Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') } | ForEach-Object Name")
+                .RequireNoErrors().As<string>(),
+        ];
 
         // These cmdlets have nothing to do on a healthy cluster that EtcdHa manages, or need another host or an API server. Their -WhatIf
         // is tested in MembershipTests, MemberTests, RestoreTests, RollingUpgradeTests, ExternalConfigTests and MigrationTests.
-        string[] elsewhere = ["Add-EtcdMember", "Clear-EtcdAlarm", "Move-EtcdCluster", "Repair-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Update-EtcdExternalConfig"];
+        string[] elsewhere =
+        [
+            "Add-EtcdMember", "Clear-EtcdAlarm", "Move-EtcdCluster", "Repair-EtcdMember", "Restore-EtcdCluster",
+            "Start-EtcdMember", "Update-EtcdExternalConfig",
+        ];
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());
 
         // The next real run cleans up after an interrupted run. A -WhatIf run must not.
@@ -98,7 +112,10 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(processes, Hosts.Select(h => h.Processes()));
 
         string[] warnings = [.. Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").RequireNoErrors().Warnings];
-        Assert.Contains(warnings, w => w.Contains("an earlier EtcdHa command was interrupted, in the step 'place files'", StringComparison.Ordinal) && w.Contains("ada@elsewhere", StringComparison.Ordinal));
+        Assert.Contains(
+            warnings,
+            w => w.Contains("an earlier EtcdHa command was interrupted, in the step 'place files'", StringComparison.Ordinal)
+                && w.Contains("ada@elsewhere", StringComparison.Ordinal));
         Assert.Equal("what-if", Hosts[1].Root("ls /var/lib/etcdha/runs | grep what-if; [ ! -e /var/lib/etcdha/run ]"));
     }
 

@@ -8,7 +8,9 @@ internal sealed class HandBuiltCluster
     public const string OldVersion = "3.5.16";
     public const string NewVersion = "3.5.30";
 
-    /// <summary>Shell functions. <c>issue FILE SUBJECT SANS ISSUER DAYS</c> signs the key FILE.key; ISSUER has no extension either.</summary>
+    /// <summary>
+    /// Shell functions. <c>issue FILE SUBJECT SANS ISSUER DAYS</c> signs the key FILE.key; ISSUER has no extension either.
+    /// </summary>
     public const string OpenSsl = """
         cd /etc/kubernetes/pki
         issue() {
@@ -91,7 +93,8 @@ internal sealed class HandBuiltCluster
             """);
         Parallel.ForEach(Hosts, host => host.Root("until curl -s http://127.0.0.1:2381/health | grep -q true; do sleep 0.2; done"));
         return new InjectedFault(() => Parallel.ForEach(Hosts, host => host.Root(
-            "systemctl disable --now etcd-member; rm -rf /etc/etcd /etc/systemd/system/etcd-member.*; systemctl daemon-reload; systemctl start kubelet")));
+            "systemctl disable --now etcd-member; rm -rf /etc/etcd /etc/systemd/system/etcd-member.*; "
+            + "systemctl daemon-reload; systemctl start kubelet")));
     }
 
     /// <summary>Runs a backup, a renewal, a repair, an upgrade and a restore. Each may change only what it was asked to change.</summary>
@@ -110,7 +113,8 @@ internal sealed class HandBuiltCluster
         Run($"T | Update-EtcdCluster -EtcdVersion {NewVersion}");
         LoseData(wipe, [.. Hosts]);
         Run("T | Restore-EtcdCluster -SnapshotPath (Get-ChildItem ./backups -Recurse -Filter *.db)[0].FullName -ClusterName prod");
-        Assert.Equal([2L], folder.Succeed("T | Backup-EtcdCluster ./after | ForEach-Object { [Math]::Min($_.Snapshot.Keys, 2L) }").As<long>());
+        Assert.Equal(
+            [2L], folder.Succeed("T | Backup-EtcdCluster ./after | ForEach-Object { [Math]::Min($_.Snapshot.Keys, 2L) }").As<long>());
 
         void Run(string command)
         {

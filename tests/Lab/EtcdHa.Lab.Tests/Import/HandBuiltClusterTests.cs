@@ -50,7 +50,8 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
             """);
 
         EtcdDifference[] differences = [.. folder.Succeed("T | Compare-EtcdCluster -Member infra0").As<EtcdDifference>()];
-        string preview = string.Join('\n', folder.Succeed($"T | Update-EtcdCluster -EtcdVersion {HandBuiltCluster.NewVersion} -WhatIf").Warnings);
+        string preview = string.Join(
+            '\n', folder.Succeed($"T | Update-EtcdCluster -EtcdVersion {HandBuiltCluster.NewVersion} -WhatIf").Warnings);
 
         Assert.DoesNotContain(differences, d => d.Kind is EtcdDifferenceKind.Owner or EtcdDifferenceKind.Mode);
         Assert.All(["0.0.0.0", "300Mi", "/srv/extra", "snapshot-count"], text =>
@@ -140,12 +141,17 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         using OperatorFolder folder = cluster.Import();
 
         Assert.All(["Backup-EtcdCluster ./backups", "Update-EtcdCluster -EtcdVersion 3.5.30 -HealthTimeout 2"], command => Assert.Contains(
-            "etcdctl user grant-role kube-etcd-healthcheck-client root", folder.Run($"T | {command}").Errors[0].ErrorDetails.RecommendedAction,
+            "etcdctl user grant-role kube-etcd-healthcheck-client root",
+            folder.Run($"T | {command}").Errors[0].ErrorDetails.RecommendedAction,
             StringComparison.Ordinal));
 
-        cluster.Hosts[0].Ctl("u=kube-etcd-healthcheck-client; ctl --user root:secret user add $u --no-password; ctl --user root:secret user grant-role $u root");
+        cluster.Hosts[0].Ctl(
+            "u=kube-etcd-healthcheck-client; ctl --user root:secret user add $u --no-password; "
+            + "ctl --user root:secret user grant-role $u root");
         cluster.RequireLifecycle(folder);
-        folder.Succeed("T | Register-EtcdBackupSchedule; T | Move-EtcdLeader; T | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0");
+        folder.Succeed(
+            "T | Register-EtcdBackupSchedule; T | Move-EtcdLeader; "
+            + "T | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0");
         Assert.Equal(EtcdClusterState.Ok, State(folder));
     }
 
@@ -164,7 +170,9 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         RequireEmptyPlan(folder);
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
         Assert.Contains(
-            "AllowTcpForwarding", string.Join('\n', folder.Succeed("T | Import-EtcdCluster -StagingPath ./again").Warnings), StringComparison.Ordinal);
+            "AllowTcpForwarding",
+            string.Join('\n', folder.Succeed("T | Import-EtcdCluster -StagingPath ./again").Warnings),
+            StringComparison.Ordinal);
     }
 
     [LabFact]
@@ -228,14 +236,17 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
             """)));
     }
 
-    /// <summary>The commands that only read, and online defragmentation, work. The others refuse and name the tool that manages etcd.</summary>
+    /// <summary>
+    /// The commands that only read, and online defragmentation, work. The others refuse and name the tool that manages etcd.
+    /// </summary>
     private static void RequireReadOnly(OperatorFolder folder, string manager)
     {
         Assert.Contains("read-only", folder.ImportWarnings, StringComparison.Ordinal);
         Assert.Equal(EtcdClusterState.Ok, State(folder));
         Assert.All(folder.Succeed("T | Get-EtcdCertificate").As<EtcdCertificateStatus>(), row => Assert.NotNull(row.NotAfter));
         folder.Succeed("T | Backup-EtcdCluster ./backups; T | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0");
-        Assert.All(folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), row => Assert.Equal(EtcdDataState.Consistent, row.Consistency));
+        Assert.All(
+            folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), row => Assert.Equal(EtcdDataState.Consistent, row.Consistency));
         string member = "-Member (T).Members[0].Name";
         Assert.All(
             ["Install-EtcdCluster", "Update-EtcdCertificate", $"Restart-EtcdMember {member}", $"Repair-EtcdMember {member}",
@@ -257,7 +268,9 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
 
     private static void RequireEmptyPlan(OperatorFolder folder)
     {
-        Assert.Equal("", string.Join('\n', folder.Succeed("T | Get-EtcdPlan").As<EtcdPlan>().Single().Steps.Select(s => $"{s}: {s.Reason}\n{s.Diff}")));
+        Assert.Equal(
+            "",
+            string.Join('\n', folder.Succeed("T | Get-EtcdPlan").As<EtcdPlan>().Single().Steps.Select(s => $"{s}: {s.Reason}\n{s.Diff}")));
         Assert.Equal("", string.Join('\n', folder.Succeed("T | Compare-EtcdCluster").As<EtcdDifference>().Select(d => d.Difference)));
     }
 }

@@ -24,23 +24,40 @@ public sealed class ImportClusterTests(OwnClusters clusters)
         KubeadmGuideCluster.Build(hosts, kubeletSetup, golden, (image, tag), staging + "-keys");
         string[] before = [.. hosts.Select(h => h.Fingerprint() + h.Processes())];
         using var session = new LabSession();
-        session.Set("first", new EtcdSshTarget("ubuntu@" + hosts[1].Address) { IdentityFile = [LabEnvironment.Key], KnownHostsFile = [LabEnvironment.KnownHosts] });
+        session.Set(
+            "first",
+            new EtcdSshTarget("ubuntu@" + hosts[1].Address)
+            {
+                IdentityFile = [LabEnvironment.Key],
+                KnownHostsFile = [LabEnvironment.KnownHosts],
+            });
         session.Set("staging", staging);
 
-        ScriptResult imported = session.Run("$topology = Import-EtcdCluster $first -StagingPath $staging; $topology | Test-EtcdClusterHealth").RequireNoErrors();
+        ScriptResult imported = session
+            .Run("$topology = Import-EtcdCluster $first -StagingPath $staging; $topology | Test-EtcdClusterHealth").RequireNoErrors();
         Assert.Equal(hosts.Select(h => (h.Name, true)), imported.As<EtcdEndpointHealth>().Select(row => (row.Member!.Name, row.Healthy)));
 
         // The guide's kubelet files differ from EtcdHa's, and the import warned about that. A plan would change only these files.
         EtcdDifference[] differences = [.. session.Run("$topology | Compare-EtcdCluster").RequireNoErrors().As<EtcdDifference>()];
         EtcdPlan plan = session.Run("$topology | Get-EtcdPlan").RequireNoErrors().As<EtcdPlan>().Single();
-        Assert.All(differences, d => Assert.Contains($"infra0, infra1, infra2: {d.Difference}", imported.Warnings[^1], StringComparison.Ordinal));
-        Assert.Equal(differences.Select(d => (d.Member.Name, d.Target)), plan.Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => (s.Member!.Name, s.Target)));
-        Assert.All(plan.Steps, step => Assert.True(step.Change == EtcdChange.Unchanged || step.Component == EtcdComponent.Kubelet, $"{step}"));
+        Assert.All(
+            differences, d => Assert.Contains($"infra0, infra1, infra2: {d.Difference}", imported.Warnings[^1], StringComparison.Ordinal));
+        Assert.Equal(
+            differences.Select(d => (d.Member.Name, d.Target)),
+            plan.Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => (s.Member!.Name, s.Target)));
+        Assert.All(
+            plan.Steps, step => Assert.True(step.Change == EtcdChange.Unchanged || step.Component == EtcdComponent.Kubelet, $"{step}"));
         session.Run("$topology | Install-EtcdCluster -WhatIf").RequireNoErrors();
         Assert.Equal(before, hosts.Select(h => h.Fingerprint() + h.Processes()));
         Assert.Empty(Directory.EnumerateFiles(staging, "*.key", SearchOption.AllDirectories));
-        string[] secrets = [.. Directory.EnumerateFiles(staging + "-keys", "*.key", SearchOption.AllDirectories).SelectMany(Secrets.OfFile), "PRIVATE KEY-----"];
-        Assert.All(Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories), file => Secrets.RequireAbsent(file, File.ReadAllText(file), secrets));
+        string[] secrets =
+        [
+            .. Directory.EnumerateFiles(staging + "-keys", "*.key", SearchOption.AllDirectories).SelectMany(Secrets.OfFile),
+            "PRIVATE KEY-----",
+        ];
+        Assert.All(
+            Directory.EnumerateFiles(staging, "*", SearchOption.AllDirectories),
+            file => Secrets.RequireAbsent(file, File.ReadAllText(file), secrets));
 
         // Import again from the resulting topology. The file is the same, and only the requested CA key is copied.
         string topology = File.ReadAllText(staging + "/topology.yaml");
@@ -51,8 +68,10 @@ public sealed class ImportClusterTests(OwnClusters clusters)
 
         // With the CA key, a renewal works and adds no differences.
         string[] processes = [.. hosts.Select(h => h.Processes())];
-        EtcdCertificateRenewal[] renewed = [.. session.Run("$again | Update-EtcdCertificate").RequireNoErrors().As<EtcdCertificateRenewal>()];
-        Assert.Equal((12, 6), (renewed.Count(r => r.SerialNumber != r.OldSerialNumber), renewed.Count(r => r.ServedSerialNumber == r.SerialNumber)));
+        EtcdCertificateRenewal[] renewed =
+            [.. session.Run("$again | Update-EtcdCertificate").RequireNoErrors().As<EtcdCertificateRenewal>()];
+        Assert.Equal(
+            (12, 6), (renewed.Count(r => r.SerialNumber != r.OldSerialNumber), renewed.Count(r => r.ServedSerialNumber == r.SerialNumber)));
         Assert.Equal(processes, hosts.Select(h => h.Processes()));
         Assert.Equal([key], Directory.EnumerateFiles(staging, "*.key", SearchOption.AllDirectories));
         Assert.Equal(

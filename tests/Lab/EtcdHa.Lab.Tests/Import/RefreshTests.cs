@@ -8,7 +8,8 @@ namespace EtcdHa.Lab.Tests;
 public sealed class RefreshTests(OwnClusters clusters) : IDisposable
 {
     private const string Colleague = "Import-EtcdTopology $colleague/etcd.yaml";
-    private const string Refresh = "$topology = Import-EtcdTopology $mine/etcd.yaml | Import-EtcdCluster -Refresh -StagingPath $mine/etcd-staging";
+    private const string Refresh =
+        "$topology = Import-EtcdTopology $mine/etcd.yaml | Import-EtcdCluster -Refresh -StagingPath $mine/etcd-staging";
 
     private readonly LabSession _session = new();
     private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts() : [];
@@ -47,7 +48,9 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
         void RequireEdited(string owner)
         {
             string text = Text(owner);
-            Assert.All((string[])["# Production\r\n", "name: third", "etcd.example.org", "clusterId: "], part => Assert.Contains(part, text, StringComparison.Ordinal));
+            Assert.All(
+                (string[])["# Production\r\n", "name: third", "etcd.example.org", "clusterId: "],
+                part => Assert.Contains(part, text, StringComparison.Ordinal));
             Assert.DoesNotContain('\n', text.Replace("\r\n", "", StringComparison.Ordinal));
         }
     }
@@ -77,7 +80,8 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
     public void Dispose() => _session.Dispose();
 
     private static void Wipe(LabHost host) => host.Root(
-        "rm -f /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd >/dev/null; do sleep 0.1; done; rm -rf /var/lib/etcd /etc/kubernetes/pki");
+        "rm -f /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd >/dev/null; do sleep 0.1; done; "
+        + "rm -rf /var/lib/etcd /etc/kubernetes/pki");
 
     private void Build()
     {

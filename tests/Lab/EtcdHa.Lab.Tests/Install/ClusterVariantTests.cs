@@ -13,7 +13,8 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     [InlineData("v1.30.14", "3.5.16", "v1beta3", "RSA-2048", "path: /health?exclude=NOSPACE&serializable=true")]
     [InlineData("v1.32.13", "3.5.16", "v1beta4", "RSA-3072", "path: /livez")]
     [InlineData("v1.33.13", "3.5.16", "v1beta4", "ECDSA-P256", "path: /livez")]
-    public void A_cluster_is_built_for_each_Kubernetes_version_and_key_algorithm(string kubernetes, string etcd, string api, string key, string probe)
+    public void A_cluster_is_built_for_each_Kubernetes_version_and_key_algorithm(
+        string kubernetes, string etcd, string api, string key, string probe)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
 
@@ -67,18 +68,28 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
         using var session = new LabSession();
         session.Set("staging", staging);
         session.Set("topology", all with { Members = [.. all.Members.Take(3)] });
-        string removed = session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum.Members | Where-Object Name -EQ infra4 | ForEach-Object Id").RequireNoErrors().Text();
+        string removed = session.Run(
+            "($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum.Members "
+            + "| Where-Object Name -EQ infra4 | ForEach-Object Id")
+            .RequireNoErrors().Text();
 
         // etcd refuses to remove a member until its peers have been connected for 5 s.
         Thread.Sleep(TimeSpan.FromSeconds(6));
         Etcdctl.Run(hosts[0], all, $"https://{hosts[0].Address}:2379", "member remove " + removed);
         hosts[3].Root("mv /etc/kubernetes/manifests/etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done");
 
-        EtcdQuorum seen = session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").RequireNoErrors().As<EtcdQuorum>().Single();
+        EtcdQuorum seen = session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum")
+            .RequireNoErrors().As<EtcdQuorum>().Single();
         Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
-        foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)[("Restart-EtcdMember -HealthTimeout 2", "QuorumAtRisk"), ("Uninstall-EtcdMember", "RemovalBreaksQuorum")])
+        foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)
+        [
+            ("Restart-EtcdMember -HealthTimeout 2", "QuorumAtRisk"), ("Uninstall-EtcdMember", "RemovalBreaksQuorum"),
+        ])
         {
-            Assert.StartsWith(errorId + ",", session.Run($"$topology | {command} -Member infra0 -StagingPath $staging -Confirm:$false").Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
+            Assert.StartsWith(
+                errorId + ",",
+                session.Run($"$topology | {command} -Member infra0 -StagingPath $staging -Confirm:$false").Errors[0].FullyQualifiedErrorId,
+                StringComparison.Ordinal);
         }
     }
 
@@ -104,7 +115,10 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
         => Assert.All(hosts, host =>
         {
             Assert.Contains($"kubeadm.k8s.io/{api}\"", host.Root("cat /home/ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal);
-            Assert.Contains($"Public Key Algorithm: {keyAlgorithm}\n", host.Root($"openssl x509 -noout -text -in {built.Topology.CertificatesDirectory}/etcd/server.crt"), StringComparison.Ordinal);
+            Assert.Contains(
+                $"Public Key Algorithm: {keyAlgorithm}\n",
+                host.Root($"openssl x509 -noout -text -in {built.Topology.CertificatesDirectory}/etcd/server.crt"),
+                StringComparison.Ordinal);
             Assert.Contains($" {manifestLine}\n", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal);
             host.Root("podman healthcheck run etcd-etcd");
         });

@@ -27,7 +27,10 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     {
         string id = Etcdctl.AddMember(Host, Cluster.Topology, "infra9", "https://10.0.0.15:2380");
 
-        Assert.Contains($" {id} removed from cluster ", Etcdctl.Run(Host, Cluster.Topology, $"https://{Host.Address}:2379", "member remove " + id), StringComparison.Ordinal);
+        Assert.Contains(
+            $" {id} removed from cluster ",
+            Etcdctl.Run(Host, Cluster.Topology, $"https://{Host.Address}:2379", "member remove " + id),
+            StringComparison.Ordinal);
     }
 
     [LabFact]
@@ -64,7 +67,8 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
             Assert.Matches(command, Host.Root("tr '\\0' ' ' < /proc/$(pgrep -x etcd)/cmdline"));
             RequireHealthy();
             Assert.Equal(
-                Cluster.Built.Health.Select(h => h.MemberId).Order(), Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging").Select(h => h.MemberId).Order());
+                Cluster.Built.Health.Select(h => h.MemberId).Order(),
+                Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging").Select(h => h.MemberId).Order());
         }
         finally
         {
@@ -112,6 +116,7 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
 
         RequireHealthy();
         WatchReport seen = observer.Seen();
-        Assert.True(seen.MinHealthy == healthy && seen.MostOnOneHost == processes && seen is { MinProcesses: 3, FailedWrites: 0 }, seen.ToString());
+        Assert.True(
+            seen.MinHealthy == healthy && seen.MostOnOneHost == processes && seen is { MinProcesses: 3, FailedWrites: 0 }, seen.ToString());
     }
 }

@@ -16,9 +16,12 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
         {
             string[] expected =
             [
-                "755 root:root d /etc/kubernetes/pki", "755 root:root d /etc/kubernetes/pki/etcd", "644 root:root f /etc/kubernetes/pki/etcd/ca.crt",
+                "755 root:root d /etc/kubernetes/pki",
+                "755 root:root d /etc/kubernetes/pki/etcd",
+                "644 root:root f /etc/kubernetes/pki/etcd/ca.crt",
                 .. host == Hosts[0] ? ["600 root:root f /etc/kubernetes/pki/etcd/ca.key"] : Array.Empty<string>(),
-                .. Leaves.SelectMany(l => new[] { $"644 root:root f /etc/kubernetes/pki/{l}.crt", $"600 root:root f /etc/kubernetes/pki/{l}.key" }),
+                .. Leaves.SelectMany(
+                    l => new[] { $"644 root:root f /etc/kubernetes/pki/{l}.crt", $"600 root:root f /etc/kubernetes/pki/{l}.key" }),
             ];
             string found = host.Root("find /etc/kubernetes/pki -printf '%m %u:%g %y %p\\n'");
             Assert.Equal(expected.Order(StringComparer.Ordinal), found.Split('\n').Order(StringComparer.Ordinal));
@@ -29,7 +32,9 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
     public void The_manifest_and_data_directory_are_private_to_root_and_no_other_manifest_exists()
         => Assert.All(Hosts, host => Assert.Equal(
             "600 root:root f /etc/kubernetes/manifests/etcd.yaml\n700 root:root d /var/lib/etcd",
-            host.Root("find /etc/kubernetes/manifests -mindepth 1 -printf '%m %u:%g %y %p\\n'; find /var/lib/etcd -maxdepth 0 -printf '%m %u:%g %y %p\\n'")));
+            host.Root(
+                "find /etc/kubernetes/manifests -mindepth 1 -printf '%m %u:%g %y %p\\n'; "
+                + "find /var/lib/etcd -maxdepth 0 -printf '%m %u:%g %y %p\\n'")));
 
     [LabFact]
     public void The_home_folder_of_the_SSH_user_has_only_the_kubeadm_configuration()
@@ -37,7 +42,9 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
         {
             Assert.Equal(
                 "644 ubuntu:ubuntu f /home/ubuntu/kubeadmcfg.yaml",
-                host.Root("find /home/ubuntu -mindepth 1 -maxdepth 1 ! -name .ssh ! -name '.bash*' ! -name .profile -printf '%m %u:%g %y %p\\n'"));
+                host.Root(
+                    "find /home/ubuntu -mindepth 1 -maxdepth 1 ! -name .ssh ! -name '.bash*' ! -name .profile "
+                    + "-printf '%m %u:%g %y %p\\n'"));
 
             // If another test has copied the file again since the first build, its cluster state is "existing".
             Assert.Equal(
@@ -50,7 +57,8 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
         => Assert.All(Hosts, host =>
         {
             Assert.Empty(host.Root("find / -xdev -name '.etcdha*' -not -path '/proc/*'"));
-            Assert.Empty(host.Root("grep -rl 'PRIVATE KEY' /home /tmp /var/tmp /run/user /root /etc/systemd /etc/kubernetes/manifests 2>/dev/null || true"));
+            Assert.Empty(host.Root(
+                "grep -rl 'PRIVATE KEY' /home /tmp /var/tmp /run/user /root /etc/systemd /etc/kubernetes/manifests 2>/dev/null || true"));
         });
 
     [LabFact]
@@ -62,7 +70,8 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
                 .Select(name => $"{Sha256(Path.Combine(pki, name))}  {name}");
             Assert.Equal(
                 staged.Order(StringComparer.Ordinal),
-                host.Root("cd /etc/kubernetes/pki; find * -type f ! -name ca.key -exec sha256sum {} +").Split('\n').Order(StringComparer.Ordinal));
+                host.Root("cd /etc/kubernetes/pki; find * -type f ! -name ca.key -exec sha256sum {} +").Split('\n')
+                    .Order(StringComparer.Ordinal));
         });
 
     [LabFact]
@@ -84,7 +93,8 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("etcd/peer", "TLS Web Server Authentication, TLS Web Client Authentication", true)]
     [InlineData("etcd/healthcheck-client", "TLS Web Client Authentication", false)]
     [InlineData("apiserver-etcd-client", "TLS Web Client Authentication", false)]
-    public void OpenSSL_shows_the_kubeadm_SANs_and_key_usages_and_the_dates_that_the_module_reports(string leaf, string usage, bool hasNames)
+    public void OpenSSL_shows_the_kubeadm_SANs_and_key_usages_and_the_dates_that_the_module_reports(
+        string leaf, string usage, bool hasNames)
     {
         // Read the current certificates, because another test renews one.
         IReadOnlyList<EtcdCertificateSet> sets = Run<EtcdCertificateSet>("$topology | New-EtcdCertificateSet -StagingPath $staging");
@@ -102,7 +112,8 @@ public sealed class HostFilesTests(LabCluster cluster) : LabTest(cluster)
             if (hasNames)
             {
                 Assert.Equal(
-                    $"DNS:{host.Name}, DNS:localhost, IP Address:{host.Address}, IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1".Split(", ").Order(),
+                    $"DNS:{host.Name}, DNS:localhost, IP Address:{host.Address}, IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1"
+                        .Split(", ").Order(),
                     After(text, "X509v3 Subject Alternative Name:").Split(", ").Order());
             }
             else

@@ -10,7 +10,9 @@ public sealed class ImageTests(LabCluster cluster) : LabTest(cluster)
 
     [LabFact]
     public void An_image_that_is_already_present_is_not_pulled_again()
-        => Assert.All(Run<EtcdHostImage>("$topology | Install-EtcdImage"), row => Assert.Equal((EtcdChange.Unchanged, "crictl"), (row.Status, row.Tool)));
+        => Assert.All(
+            Run<EtcdHostImage>("$topology | Install-EtcdImage"),
+            row => Assert.Equal((EtcdChange.Unchanged, "crictl"), (row.Status, row.Tool)));
 
     [LabFact]
     public void An_image_is_pulled_once_on_every_host()
@@ -22,7 +24,8 @@ public sealed class ImageTests(LabCluster cluster) : LabTest(cluster)
         IReadOnlyList<EtcdHostImage> second = Run<EtcdHostImage>("$other | Install-EtcdImage");
 
         Assert.Equal(Hosts.Select(h => h.Name), first.Select(r => r.Member.Name).Order());
-        Assert.All(first, row => Assert.Equal((EtcdChange.Created, $"registry.k8s.io/etcd:{Other}", "crictl"), (row.Status, row.Image, row.Tool)));
+        Assert.All(
+            first, row => Assert.Equal((EtcdChange.Created, $"registry.k8s.io/etcd:{Other}", "crictl"), (row.Status, row.Image, row.Tool)));
         Assert.All(second, row => Assert.Equal((EtcdChange.Unchanged, first[0].Digest), (row.Status, row.Digest)));
         Assert.All(Hosts, host => Assert.Equal(first[0].Digest, host.Root($"crictl images --quiet registry.k8s.io/etcd:{Other}")));
     }

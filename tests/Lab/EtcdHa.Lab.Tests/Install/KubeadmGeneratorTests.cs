@@ -62,7 +62,9 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
             Assert.Equal(
                 "init phase etcd local --config=/dev/stdin",
                 Host.Root("cat /run/lab-kubeadm/calls").Split('\n')[^1]);
-            Assert.Equal(Cluster.Built.Configs.Single(c => c.Member.Name == Host.Name).Content, Host.Root("sed s/existing/new/ /run/lab-kubeadm/config") + "\n");
+            Assert.Equal(
+                Cluster.Built.Configs.Single(c => c.Member.Name == Host.Name).Content,
+                Host.Root("sed s/existing/new/ /run/lab-kubeadm/config") + "\n");
         }
 
         RequireHealthy();
@@ -74,7 +76,8 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
         using (Host.Inject(FakeKubeadm, Undo))
         {
             EtcdImageReference image = Run<EtcdImageReference>(
-                $"Get-EtcdImage -From @{{ HostName = '{Host.Name}'; ConfigFile = '{LabEnvironment.SshConfig}' }} -KubernetesVersion v1.99.0").Single();
+                $"Get-EtcdImage -From @{{ HostName = '{Host.Name}'; "
+                + $"ConfigFile = '{LabEnvironment.SshConfig}' }} -KubernetesVersion v1.99.0").Single();
 
             Assert.Equal(("registry.k8s.io/etcd:3.9.1-0", "3.9.1", "v1.99.0"), (image.Image, image.EtcdVersion, image.KubernetesVersion));
         }
@@ -83,7 +86,10 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_kubeadm_failure_is_an_error_that_includes_its_output()
     {
-        using (Host.Inject($"{FakeKubeadm}\nprintf '#!/bin/sh\\n[ \"$1\" = version ] && exec echo v1.33.13\\necho the planted fault >&2; exit 2\\n' > /usr/local/bin/kubeadm", Undo))
+        using (Host.Inject(
+            $"{FakeKubeadm}\nprintf '#!/bin/sh\\n[ \"$1\" = version ] && exec echo v1.33.13\\necho the planted fault >&2; "
+                + $"exit 2\\n' > /usr/local/bin/kubeadm",
+            Undo))
         {
             string before = Host.Fingerprint();
             Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdStaticPod -StagingPath $staging -Generator Kubeadm -Member infra0"));

@@ -13,10 +13,14 @@ public sealed class KubeletEraTests(OwnClusters clusters) : IDisposable
 
     private static readonly Era[] Eras =
     [
-        new("v1.15.12 docker systemd", EtcdKubeletGeneration.Flags115, EtcdContainerRuntime.Docker, null, $"{Address} --cgroup-driver=systemd"),
+        new(
+            "v1.15.12 docker systemd", EtcdKubeletGeneration.Flags115, EtcdContainerRuntime.Docker, null,
+            $"{Address} --cgroup-driver=systemd"),
         new("v1.23.17 containerd cgroupfs", EtcdKubeletGeneration.Flags123, EtcdContainerRuntime.Containerd, Containerd,
             $"{Address} --cgroup-driver=cgroupfs --container-runtime=remote --container-runtime-endpoint={Containerd}"),
-        new("v1.27.16 containerd systemd", EtcdKubeletGeneration.ConfigFile, EtcdContainerRuntime.Containerd, Containerd, "--config=/etc/kubernetes/kubelet-etcd.yaml"),
+        new(
+            "v1.27.16 containerd systemd", EtcdKubeletGeneration.ConfigFile, EtcdContainerRuntime.Containerd, Containerd,
+            "--config=/etc/kubernetes/kubelet-etcd.yaml"),
     ];
 
     private readonly LabSession _session = new();
@@ -29,7 +33,8 @@ public sealed class KubeletEraTests(OwnClusters clusters) : IDisposable
         clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(Eras.Length);
         Assert.All(hosts.Zip(Eras), pair => pair.First.Root("/usr/lib/etcdha-lab/era " + pair.Second.Arguments));
-        _session.Set("topology", _session.Run("Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY").RequireNoErrors().As<EtcdTopology>().Single());
+        _session.Set(
+            "topology", _session.Run("Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY").RequireNoErrors().As<EtcdTopology>().Single());
 
         IReadOnlyList<EtcdKubeletService> first = Install();
         Assert.All(hosts.Zip(Eras), pair => RequireFiles(pair.First, pair.Second, first.Single(row => row.Member.Name == pair.First.Name)));
@@ -49,7 +54,8 @@ public sealed class KubeletEraTests(OwnClusters clusters) : IDisposable
 
     private static void RequireFiles(LabHost host, Era era, EtcdKubeletService row)
     {
-        Assert.Equal((EtcdChange.Created, "active", era.Version, era.Generation), (row.Status, row.ActiveState, row.KubeletVersion, row.Generation));
+        Assert.Equal(
+            (EtcdChange.Created, "active", era.Version, era.Generation), (row.Status, row.ActiveState, row.KubeletVersion, row.Generation));
         Assert.Equal((era.Runtime, era.Endpoint, era.Driver), (row.ContainerRuntime, row.ContainerRuntimeEndpoint, row.CgroupDriver));
         string command = host.Root("tr '\\0' ' ' < /proc/$(systemctl show -p MainPID --value kubelet)/cmdline");
         Assert.EndsWith($"/usr/bin/kubelet {era.Flags}", command.TrimEnd(), StringComparison.Ordinal);
@@ -71,7 +77,8 @@ public sealed class KubeletEraTests(OwnClusters clusters) : IDisposable
         outcome.RequireOneError("CgroupDriverMismatch", host.Name);
     }
 
-    private sealed record Era(string Arguments, EtcdKubeletGeneration Generation, EtcdContainerRuntime Runtime, string? Endpoint, string Flags)
+    private sealed record Era(
+        string Arguments, EtcdKubeletGeneration Generation, EtcdContainerRuntime Runtime, string? Endpoint, string Flags)
     {
         public string Version => Arguments.Split(' ')[0];
 

@@ -59,7 +59,8 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
         Host.Root("systemctl stop kubelet");
         IReadOnlyList<EtcdKubeletService> rows = Run<EtcdKubeletService>("$topology | Install-EtcdKubeletService");
 
-        Assert.Equal([EtcdChange.Unchanged, EtcdChange.Restarted, EtcdChange.Unchanged], rows.OrderBy(r => r.Member.Name).Select(r => r.Status));
+        Assert.Equal(
+            [EtcdChange.Unchanged, EtcdChange.Restarted, EtcdChange.Unchanged], rows.OrderBy(r => r.Member.Name).Select(r => r.Status));
         Assert.All(rows, r => Assert.Equal("active", r.ActiveState));
         RequireUnchanged();
     }

@@ -12,7 +12,9 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
 
     // Saves the files first, and restores them on disposal. The directories are kept, because the running etcd has them mounted.
     private IDisposable Inject(string script)
-        => Host.Inject($"cp -a {Pki} /run/lab-saved-pki\n{script}", $"find {Pki} -type f -delete\ncp -a /run/lab-saved-pki/. {Pki}\nrm -rf /run/lab-saved-pki");
+        => Host.Inject(
+            $"cp -a {Pki} /run/lab-saved-pki\n{script}",
+            $"find {Pki} -type f -delete\ncp -a /run/lab-saved-pki/. {Pki}\nrm -rf /run/lab-saved-pki");
 
     [LabFact]
     public void Every_file_fault_is_reported_blocks_the_manifest_and_is_repaired_by_one_copy()
@@ -55,7 +57,10 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     public void Fault12_An_expired_certificate_is_reported_and_repaired()
     {
         using IDisposable fault = Inject("");
-        Host.Write($"{Pki}/etcd/server.crt", Reissued.By(Cluster.Staging, Staged(Host, "etcd/server"), DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddDays(-1)));
+        Host.Write(
+            $"{Pki}/etcd/server.crt",
+            Reissued.By(
+                Cluster.Staging, Staged(Host, "etcd/server"), DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddDays(-1)));
         RequireReportedRefusedAndRepaired(("etcd/server.crt", "expired"));
     }
 
@@ -105,7 +110,8 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal([Hosts[0].Name, Hosts[2].Name], refused.Members);
         Assert.Equal(before, Host.Fingerprint());
 
-        IReadOnlyList<EtcdMemberFiles> forced = Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging -Member infra1 -ReplaceCa");
+        IReadOnlyList<EtcdMemberFiles> forced =
+            Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging -Member infra1 -ReplaceCa");
         Assert.Equal(EtcdChange.Updated, Assert.Single(forced).Status);
         Assert.Equal([true], Run<bool>($"{Check} -Quiet"));
     }
@@ -128,9 +134,12 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
         IReadOnlyList<EtcdMemberFiles> fixedByInstall = Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging");
         EtcdMemberFiles host = Assert.Single(fixedByInstall, m => m.Status != EtcdChange.Unchanged);
         Assert.Equal(Host.Name, host.Member.Name);
-        Assert.All(faults, fault => Assert.Contains(host.Steps, s => s.Target == $"{Pki}/{fault.Path}" && s.Change != EtcdChange.Unchanged));
+        Assert.All(
+            faults, fault => Assert.Contains(host.Steps, s => s.Target == $"{Pki}/{fault.Path}" && s.Change != EtcdChange.Unchanged));
         Assert.Equal([true], Run<bool>($"{Check} -Quiet"));
-        Assert.All(Run<EtcdStaticPod>("$topology | Install-EtcdStaticPod -StagingPath $staging"), p => Assert.Equal(EtcdChange.Unchanged, p.Status));
+        Assert.All(
+            Run<EtcdStaticPod>("$topology | Install-EtcdStaticPod -StagingPath $staging"),
+            p => Assert.Equal(EtcdChange.Unchanged, p.Status));
     }
 
     private string Staged(LabHost host, string name) => Path.Combine(Cluster.Staging, host.Name, "pki", name);

@@ -32,10 +32,12 @@ public sealed class OldGuideTests(OwnClusters clusters)
         session.Set("topology", topology);
         session.Set("staging", staging);
 
-        IReadOnlyList<string> lines = [.. session.Run("& $script -TopologyPath $topology -StagingPath $staging").RequireNoErrors().As<string>()];
+        IReadOnlyList<string> lines =
+            [.. session.Run("& $script -TopologyPath $topology -StagingPath $staging").RequireNoErrors().As<string>()];
 
         Assert.Equal(hosts.Count + 1, lines.Count);
-        Assert.All(hosts, host => Assert.Single(lines, l => l.EndsWith($" is healthy: got healthy result from https://{host.Address}:2379", StringComparison.Ordinal)));
+        Assert.All(hosts, host => Assert.Single(
+            lines, l => l.EndsWith($" is healthy: got healthy result from https://{host.Address}:2379", StringComparison.Ordinal)));
         Assert.Equal("cluster is healthy", lines[^1]);
         Assert.All(hosts, RequireAsInTheGuide);
     }
@@ -44,11 +46,17 @@ public sealed class OldGuideTests(OwnClusters clusters)
     {
         string command = host.Root("tr '\\0' ' ' < /proc/$(systemctl show -p MainPID --value kubelet)/cmdline");
         Assert.EndsWith(
-            "/usr/bin/kubelet --address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true", command.TrimEnd(), StringComparison.Ordinal);
+            "/usr/bin/kubelet --address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --allow-privileged=true",
+            command.TrimEnd(),
+            StringComparison.Ordinal);
         Assert.Contains("kubeadm.k8s.io/v1beta1\"", host.Root("cat /home/ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal);
-        Assert.Contains("image: k8s.gcr.io/etcd:3.4.23-0\n", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal);
-        Assert.Contains("Subject: O = system:masters, CN = kube-etcd-healthcheck-client\n", host.Root(
-            "openssl x509 -noout -text -nameopt oneline -in /etc/kubernetes/pki/etcd/healthcheck-client.crt").Replace("O=", "O = ", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.Contains(
+            "image: k8s.gcr.io/etcd:3.4.23-0\n", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal);
+        Assert.Contains(
+            "Subject: O = system:masters, CN = kube-etcd-healthcheck-client\n",
+            host.Root("openssl x509 -noout -text -nameopt oneline -in /etc/kubernetes/pki/etcd/healthcheck-client.crt")
+                .Replace("O=", "O = ", StringComparison.Ordinal),
+            StringComparison.Ordinal);
         host.Root("podman healthcheck run etcd-etcd");
     }
 }

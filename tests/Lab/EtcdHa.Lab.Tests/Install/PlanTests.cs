@@ -49,16 +49,24 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     public void A_changed_flag_restarts_one_member_at_a_time()
     {
         IReadOnlyList<LabHost> hosts = Begin();
-        Assert.Equal(EtcdRunOutcome.Completed, One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -SkipHostCheck").Outcome);
-        EtcdTopology changed = One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] };
+        Assert.Equal(
+            EtcdRunOutcome.Completed,
+            One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -SkipHostCheck").Outcome);
+        EtcdTopology changed = One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Topology with
+        {
+            ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")],
+        };
         _session.Set("changed", changed);
         Assert.Contains(
             (EtcdDifferenceKind.ManifestFlag, "--quota-backend-bytes", "absent", "4294967296"),
-            _session.Run("$changed | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().As<EtcdDifference>().Select(d => (d.Kind, d.Target, d.Actual, d.Expected)));
+            _session.Run("$changed | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().As<EtcdDifference>()
+                .Select(d => (d.Kind, d.Target, d.Actual, d.Expected)));
 
         EtcdPlan plan = One<EtcdPlan>("$plan = $changed | Get-EtcdPlan -StagingPath $staging; $plan");
         Assert.Equal((3, true), (plan.Steps.Count(s => s.RestartsEtcd), plan.KeepsQuorum));
-        Assert.All(plan.Steps.Where(s => s.RestartsEtcd), s => Assert.Contains("+    - --quota-backend-bytes=4294967296", s.Diff, StringComparison.Ordinal));
+        Assert.All(
+            plan.Steps.Where(s => s.RestartsEtcd),
+            s => Assert.Contains("+    - --quota-backend-bytes=4294967296", s.Diff, StringComparison.Ordinal));
         Assert.Equal(hosts.Select(h => h.Name), plan.Steps.Where(s => s.RestartsEtcd).Select(s => s.Member!.Name).Order());
         Assert.All(plan.Hosts, h => Assert.True(h.IsEtcdRunning));
         EtcdEndpointHealth leader = Health(_session).Single(h => h.IsLeader == true);
@@ -78,11 +86,13 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         watching.GetAwaiter().GetResult();
 
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
-        Assert.Contains($" {leader.Member}: ", One<string>("\"$(@($said -like 'Step * is starting: */etcd.yaml')[-1])\""), StringComparison.Ordinal);
+        Assert.Contains(
+            $" {leader.Member}: ", One<string>("\"$(@($said -like 'Step * is starting: */etcd.yaml')[-1])\""), StringComparison.Ordinal);
         Assert.All(hosts.Zip(before), h => Assert.NotEqual(h.Second, h.First.Processes()));
         Assert.Contains(1, down);
         Assert.True(down.Max() <= 1, $"{down.Max()} members were down at once.");
-        output.WriteLine($"Three restarts took {run.Duration.TotalSeconds:f1} s; at {down.Count} looks never more than one member was down.");
+        output.WriteLine(
+            $"Three restarts took {run.Duration.TotalSeconds:f1} s; at {down.Count} looks never more than one member was down.");
         Assert.Empty(_session.Run("$changed | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
@@ -113,7 +123,8 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
             LabEnvironment.Lab("on", "infra2");
         }
 
-        EtcdOperation again = One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", TimeSpan.FromMinutes(4));
+        EtcdOperation again =
+            One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", TimeSpan.FromMinutes(4));
 
         Assert.Equal(EtcdRunOutcome.Completed, again.Outcome);
         RequireHealthy();
@@ -150,7 +161,8 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
     private static IReadOnlyList<EtcdEndpointHealth> Health(LabSession session)
         => [.. session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging").RequireNoErrors().As<EtcdEndpointHealth>()];
 
-    private void RequireHealthy() => Assert.True(One<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 90"));
+    private void RequireHealthy()
+        => Assert.True(One<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 90"));
 
     private T One<T>(string script, TimeSpan? timeout = null) => Assert.Single(_session.Run(script, timeout).RequireNoErrors().As<T>());
 

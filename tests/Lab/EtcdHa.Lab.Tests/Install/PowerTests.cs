@@ -39,7 +39,9 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
         LabHost host = Hosts[1];
         string memberId = Cluster.Built.Health.Single(h => h.Member!.Name == host.Name).MemberId!;
         string before = Contents(host);
-        host.Root("rm -rf /etc/kubernetes/pki/* /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/kubelet-etcd.yaml /home/ubuntu/kubeadmcfg.yaml; sync");
+        host.Root(
+            "rm -rf /etc/kubernetes/pki/* /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/kubelet-etcd.yaml "
+            + "/home/ubuntu/kubeadmcfg.yaml; sync");
         try
         {
             Run<EtcdKubeletService>("$topology | Install-EtcdKubeletService -Member infra1");
@@ -55,7 +57,8 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
 
         Assert.Equal(before, Contents(host));
         RequireHealthy();
-        Assert.Equal(memberId, Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Member infra1").Single().MemberId);
+        Assert.Equal(
+            memberId, Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Member infra1").Single().MemberId);
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdMemberFiles -StagingPath $staging -Quiet"));
     }
 

@@ -22,7 +22,8 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     public void A_host_that_does_not_answer_is_refused_with_a_connect_timeout()
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} tcp dport 22");
-        RequireRefusedByAll(new EtcdSshTarget(Host.Address, 22, "ubuntu") { ConnectTimeout = TimeSpan.FromSeconds(2) }, "SshConnectTimeout");
+        RequireRefusedByAll(
+            new EtcdSshTarget(Host.Address, 22, "ubuntu") { ConnectTimeout = TimeSpan.FromSeconds(2) }, "SshConnectTimeout");
     }
 
     [LabFact]
@@ -46,7 +47,8 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
         string before = File.ReadAllText(file);
         foreach (EtcdHostKeyPolicy policy in new[] { EtcdHostKeyPolicy.Strict, EtcdHostKeyPolicy.AcceptNew })
         {
-            RequireRefused(new EtcdSshTarget(Host.Address, 22, "ubuntu") { KnownHostsFile = [file], HostKeyPolicy = policy }, "SshHostKeyChanged");
+            RequireRefused(
+                new EtcdSshTarget(Host.Address, 22, "ubuntu") { KnownHostsFile = [file], HostKeyPolicy = policy }, "SshHostKeyChanged");
         }
 
         ErrorRecord error = Outcome.Of(Run("$other | Copy-EtcdMemberFiles -StagingPath $staging")).Error;
@@ -65,7 +67,11 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_host_with_a_pinned_key_needs_no_known_hosts_entry()
     {
-        Use(new EtcdSshTarget(Host.Address, 22, "ubuntu") { KnownHostsFile = [KnownHosts("none", "")], HostKeyFingerprint = Fingerprint(Host) });
+        Use(new EtcdSshTarget(Host.Address, 22, "ubuntu")
+        {
+            KnownHostsFile = [KnownHosts("none", "")],
+            HostKeyFingerprint = Fingerprint(Host),
+        });
         Assert.Equal(3, Run<EtcdMemberFiles>("$other | Copy-EtcdMemberFiles -StagingPath $staging").Count);
     }
 
@@ -86,7 +92,13 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     private void RequireRefusedByAll(EtcdSshTarget target, string id)
     {
         Use(target.ConnectTimeout is null ? target with { ConnectTimeout = TimeSpan.FromSeconds(10) } : target);
-        foreach (string cmdlet in new[] { "Install-EtcdKubeletService", "Copy-EtcdMemberFiles -StagingPath $staging", "Test-EtcdMemberFiles -StagingPath $staging", "Install-EtcdStaticPod -StagingPath $staging" })
+        foreach (string cmdlet in new[]
+        {
+            "Install-EtcdKubeletService",
+            "Copy-EtcdMemberFiles -StagingPath $staging",
+            "Test-EtcdMemberFiles -StagingPath $staging",
+            "Install-EtcdStaticPod -StagingPath $staging",
+        })
         {
             Outcome outcome = Outcome.Of(Run($"$other | {cmdlet}"));
             outcome.RequireOneError(id, Host.Name);

@@ -14,7 +14,8 @@ public sealed class SecondRunTests(LabCluster cluster) : LabTest(cluster)
         GuideRun second = GuideRun.Run(Hosts, Cluster.Staging);
 
         Assert.All(
-            second.Kubelets.Select(r => r.Status).Concat(second.Configs.Select(r => r.Status)).Concat(second.Certificates.Select(r => r.Status))
+            second.Kubelets
+                .Select(r => r.Status).Concat(second.Configs.Select(r => r.Status)).Concat(second.Certificates.Select(r => r.Status))
                 .Concat(second.Files.Select(r => r.Status)).Concat(second.Pods.Select(r => r.Status)).Append(second.Ca.Status),
             status => Assert.Equal(EtcdChange.Unchanged, status));
         Assert.All(second.Checks, c => Assert.True(c.Passed));

@@ -47,7 +47,8 @@ internal static class ApiServer
     public static IDisposable Run(LabHost host) => Run(host, $"https://{host.Address}:2379");
 
     /// <summary>Returns the process ID. Fails unless the API server is ready.</summary>
-    public static string ReadyProcess(LabHost host) => host.Root("curl -ksS https://127.0.0.1:6443/readyz | grep -q ok && pgrep -x kube-apiserver");
+    public static string ReadyProcess(LabHost host)
+        => host.Root("curl -ksS https://127.0.0.1:6443/readyz | grep -q ok && pgrep -x kube-apiserver");
 
     /// <summary>
     /// Starts the API server with the given <c>--etcd-servers</c>, and waits until it is ready. Disposing the result removes it.

@@ -21,12 +21,15 @@ internal static class ControlPlaneHost
     /// <summary>Runs <c>kubeadm join --control-plane</c>, with the commands of the migration runbook.</summary>
     public static void KubeadmJoin(this LabHost host, LabHost first)
     {
-        string commands = new RunbookPage("migrate.md").Items().Single(item => item.Code.Contains("upload-certs", StringComparison.Ordinal)).Code;
+        string commands = new RunbookPage("migrate.md").Items()
+            .Single(item => item.Code.Contains("upload-certs", StringComparison.Ordinal)).Code;
         string join = first.Root(commands);
         host.Root($"{Prepare}\n{join} {Ignored}", timeoutSec: 360);
     }
 
-    /// <summary>Starts only an API server on an etcd host. It uses that host's etcd, and the other settings of a control plane host.</summary>
+    /// <summary>
+    /// Starts only an API server on an etcd host. It uses that host's etcd, and the other settings of a control plane host.
+    /// </summary>
     public static void RunApiServerLike(this LabHost host, LabHost original)
     {
         string files = original.Root(

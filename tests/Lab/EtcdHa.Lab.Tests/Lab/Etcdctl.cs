@@ -27,9 +27,12 @@ internal static class Etcdctl
         {
             try
             {
-                return Run(host, topology, $"https://{host.Address}:2379", $"member add {name} --learner --peer-urls={peerUrl}").Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+                return Run(host, topology, $"https://{host.Address}:2379", $"member add {name} --learner --peer-urls={peerUrl}")
+                    .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
             }
-            catch (InvalidOperationException error) when (error.Message.Contains("unhealthy cluster", StringComparison.Ordinal) && Stopwatch.GetElapsedTime(start) < ReconfigurationTimeout)
+            catch (InvalidOperationException error)
+                when (error.Message.Contains("unhealthy cluster", StringComparison.Ordinal)
+                    && Stopwatch.GetElapsedTime(start) < ReconfigurationTimeout)
             {
                 Thread.Sleep(500);
             }

@@ -129,5 +129,6 @@ internal static class KubeadmGuideCluster
     private static string Of(LabHost host, string golden, string file)
         => string.Join('\n', File.ReadAllLines(Path.Combine(BuiltModule.Root, "tests/EtcdHa.Core.Tests/golden", golden, file))
             .Select(line => line.Contains("infra1=", StringComparison.Ordinal) ? line
-                : line.Replace("infra0", host.Name, StringComparison.Ordinal).Replace("10.0.0.6", host.Address, StringComparison.Ordinal))) + "\n";
+                : line.Replace("infra0", host.Name, StringComparison.Ordinal).Replace("10.0.0.6", host.Address, StringComparison.Ordinal)))
+            + "\n";
 }

@@ -6,7 +6,9 @@ using System.Text.Json.Nodes;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>Creates two ConfigMaps a second through real API servers, and records which were acknowledged and which requests failed.</summary>
+/// <summary>
+/// Creates two ConfigMaps a second through real API servers, and records which were acknowledged and which requests failed.
+/// </summary>
 /// <remarks>A request that gets an error response or times out is not retried. Like a load balancer, the client tries the next API server
 /// only when it cannot connect, or when the server is starting or shutting down.</remarks>
 internal sealed class KubernetesClient : IAsyncDisposable
@@ -54,7 +56,9 @@ internal sealed class KubernetesClient : IAsyncDisposable
         _writing = Task.Run(WriteAsync);
     }
 
-    /// <summary>Runs one step under load. Fails unless writes were acknowledged during the step and after it, and no request failed.</summary>
+    /// <summary>
+    /// Runs one step under load. Fails unless writes were acknowledged during the step and after it, and no request failed.
+    /// </summary>
     public async Task WithoutFailuresAsync(string step, Action action)
     {
         (int acknowledged, string[] failures) = await MeasureAsync(step, action);
@@ -80,14 +84,16 @@ internal sealed class KubernetesClient : IAsyncDisposable
     }
 
     /// <summary>Fails unless every API server returns every acknowledged write.</summary>
-    public void RequireNothingLost() => Paused(() => Assert.All(_servers, server => Assert.Empty(_acknowledged.Except(CachedConfigMaps(server)))));
+    public void RequireNothingLost()
+        => Paused(() => Assert.All(_servers, server => Assert.Empty(_acknowledged.Except(CachedConfigMaps(server)))));
 
     /// <summary>The names of the ConfigMaps in an API server's watch cache, once the cache has caught up with etcd.</summary>
     public static IReadOnlyList<string> CachedConfigMaps(LabHost server)
     {
         JsonNode List(string query) => JsonNode.Parse(server.Kubectl($"get --raw '{ConfigMaps}?{query}'"))!;
         string current = (string)List("limit=1")["metadata"]!["resourceVersion"]!;
-        return [.. List($"resourceVersion={current}&resourceVersionMatch=NotOlderThan")["items"]!.AsArray().Select(item => (string)item!["metadata"]!["name"]!)];
+        return [.. List($"resourceVersion={current}&resourceVersionMatch=NotOlderThan")["items"]!.AsArray()
+            .Select(item => (string)item!["metadata"]!["name"]!)];
     }
 
     public async ValueTask DisposeAsync()
@@ -115,7 +121,8 @@ internal sealed class KubernetesClient : IAsyncDisposable
             failures = [.. _failures];
             _failures.Clear();
         });
-        TestContext.Current.TestOutputHelper?.WriteLine($"{start:T} to {DateTime.UtcNow:T} {step}: {acknowledged} writes acknowledged, {failures.Length} failed");
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            $"{start:T} to {DateTime.UtcNow:T} {step}: {acknowledged} writes acknowledged, {failures.Length} failed");
         Assert.Null(await CreateAsync($"after-{Guid.NewGuid():N}"));
         return (acknowledged, failures);
     }
@@ -157,7 +164,8 @@ internal sealed class KubernetesClient : IAsyncDisposable
                 using HttpResponseMessage response = await _http.PostAsJsonAsync(Url(server, ConfigMaps), new { metadata = new { name } });
                 return response.StatusCode == HttpStatusCode.Created ? null : await response.Content.ReadAsStringAsync();
             }
-            catch (HttpRequestException e) when (e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError)
+            catch (HttpRequestException e)
+                when (e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError)
             {
                 failure = e.Message;
             }

@@ -70,7 +70,8 @@ public static class LabEnvironment
 
     /// <summary>Whether <c>lab reinstall</c> has all that it needs for a real kubelet, without a download.</summary>
     internal static bool CanInstall(string kubelet)
-        => Driver == "nspawn" && LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), ["fetched", kubelet], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
+        => Driver == "nspawn"
+            && LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), ["fetched", kubelet], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
 
     internal static System.Security.SecureString Secure(string text)
     {

@@ -44,11 +44,16 @@ internal sealed record LabHost(string Name, string Address)
 
     /// <summary>Runs a script as root.</summary>
     public ProgramResult TryRoot(string script, int timeoutSec = 60) => LocalProgram.Run(
-        "ssh", ["-F", LabEnvironment.SshConfig, "-o", "ConnectTimeout=20", .. Sharing, Name, "sudo -n sh -eu -s"], script + "\n", TimeSpan.FromSeconds(timeoutSec));
+        "ssh",
+        ["-F", LabEnvironment.SshConfig, "-o", "ConnectTimeout=20", .. Sharing, Name, "sudo -n sh -eu -s"],
+        script + "\n",
+        TimeSpan.FromSeconds(timeoutSec));
 
     /// <summary>Whether a new SSH login succeeds.</summary>
-    public bool AcceptsLogin(int timeoutSec) => LocalProgram.Run(
-        "ssh", ["-F", LabEnvironment.SshConfig, "-o", $"ConnectTimeout={timeoutSec}", Name, "true"], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
+    public bool AcceptsLogin(int timeoutSec)
+        => LocalProgram.Run(
+            "ssh", ["-F", LabEnvironment.SshConfig, "-o", $"ConnectTimeout={timeoutSec}", Name, "true"],
+            null, TimeSpan.FromMinutes(1)).ExitCode == 0;
 
     /// <summary>
     /// Waits until the kubelet runs the current manifest and etcd is healthy. The kubelet notices a changed file with a delay.

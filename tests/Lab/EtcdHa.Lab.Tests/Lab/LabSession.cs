@@ -23,7 +23,8 @@ internal sealed class LabSession : IDisposable
     {
         object? value = _session.Runspace.SessionStateProxy.GetVariable(name);
         IEnumerable items = value is IEnumerable and not string ? (IEnumerable)value : new[] { value };
-        return [.. ScriptResult.Rows<T>(items.Cast<object?>().Where(o => o is not null).Select(o => o is PSObject shell ? shell.BaseObject : o))];
+        return [.. ScriptResult.Rows<T>(
+            items.Cast<object?>().Where(o => o is not null).Select(o => o is PSObject shell ? shell.BaseObject : o))];
     }
 
     /// <summary>Runs a script, and stops it at the timeout.</summary>

@@ -17,8 +17,14 @@ internal static partial class ManifestForms
     public static string OneDash(string manifest) => Flag().Replace(manifest, "    - -${name}=${value}\n");
 
     /// <summary>Environment variables such as <c>ETCD_NAME</c>, and no flags.</summary>
-    public static string Environment(string manifest) => WithoutFlags(manifest, "    env:\n" + string.Concat(Flag().Matches(manifest).Select(flag =>
-        $"    - name: ETCD_{flag.Groups["name"].Value.Replace('-', '_').ToUpperInvariant()}\n      value: \"{flag.Groups["value"].Value}\"\n")));
+    public static string Environment(string manifest)
+        => WithoutFlags(
+            manifest,
+            "    env:\n"
+                + string.Concat(Flag().Matches(manifest).Select(
+                    flag =>
+                        $"    - name: ETCD_{flag.Groups["name"].Value.Replace('-', '_').ToUpperInvariant()}\n"
+                        + $"      value: \"{flag.Groups["value"].Value}\"\n")));
 
     /// <summary>A single <c>--config-file</c> flag. Returns the manifest and the content of that file.</summary>
     public static (string Manifest, string Configuration) ConfigurationFile(string manifest)
@@ -26,8 +32,12 @@ internal static partial class ManifestForms
         string folder = Path.GetDirectoryName(ConfigurationPath)!;
         string changed = WithoutFlags(manifest, "")
             .Replace("    - etcd\n", $"    - etcd\n    - --config-file={ConfigurationPath}\n", StringComparison.Ordinal)
-            .Replace("    volumeMounts:\n", $"    volumeMounts:\n    - mountPath: {folder}\n      name: etcd-config\n", StringComparison.Ordinal)
-            .Replace("  volumes:\n", $"  volumes:\n  - hostPath:\n      path: {folder}\n      type: DirectoryOrCreate\n    name: etcd-config\n", StringComparison.Ordinal);
+            .Replace(
+                "    volumeMounts:\n", $"    volumeMounts:\n    - mountPath: {folder}\n      name: etcd-config\n", StringComparison.Ordinal)
+            .Replace(
+                "  volumes:\n",
+                $"  volumes:\n  - hostPath:\n      path: {folder}\n      type: DirectoryOrCreate\n    name: etcd-config\n",
+                StringComparison.Ordinal);
         ILookup<string, string> sections = Flag().Matches(manifest).ToLookup(Section, Setting);
         IEnumerable<string> lines = sections.SelectMany(section =>
             section.Key.Length == 0 ? section : section.Select(line => "  " + line).Prepend(section.Key + ":\n"));
@@ -49,7 +59,8 @@ internal static partial class ManifestForms
     {
         string name = flag.Groups["name"].Value;
         string value = flag.Groups["value"].Value;
-        bool isTime = value.EndsWith('s') && int.TryParse(value.AsSpan(0, value.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
+        bool isTime = value.EndsWith('s')
+            && int.TryParse(value.AsSpan(0, value.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
         string key = Section(flag) == "peer-transport-security" ? name["peer-".Length..] : name;
         string setting = isTime ? value[..^1] + "000000000" : value;
         return $"{key}: {setting}\n";

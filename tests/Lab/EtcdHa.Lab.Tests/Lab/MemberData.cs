@@ -25,14 +25,18 @@ internal static class MemberData
         Parallel.ForEach(hosts, host => host.Root("rm -rf /var/lib/etcd/member; pkill -KILL -x etcd || :"));
     }
 
-    /// <summary>All members lose their data while their manifests have initial-cluster-state=new, so etcd starts an empty cluster.</summary>
+    /// <summary>
+    /// All members lose their data while their manifests have initial-cluster-state=new, so etcd starts an empty cluster.
+    /// </summary>
     public static void StartEmpty(params LabHost[] hosts)
     {
         WhileStopped(hosts, "rm -rf /var/lib/etcd/member; sed -i s/state=existing/state=new/ /var/tmp/etcd.yaml");
         Parallel.ForEach(hosts, host => host.Ctl("for try in $(seq 200); do ctl get kept && exit; sleep 0.3; done; exit 1"));
     }
 
-    /// <summary>Stops all members, runs a script on each host, and starts the members again. The manifest is in /var/tmp meanwhile.</summary>
+    /// <summary>
+    /// Stops all members, runs a script on each host, and starts the members again. The manifest is in /var/tmp meanwhile.
+    /// </summary>
     public static void WhileStopped(IEnumerable<LabHost> hosts, string script)
     {
         Parallel.ForEach(hosts, host => host.Root($"mv {Manifest} /var/tmp; while pgrep -x etcd; do sleep 0.1; done", timeoutSec: 90));

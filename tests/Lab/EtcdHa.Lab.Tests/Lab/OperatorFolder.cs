@@ -31,7 +31,8 @@ internal sealed class OperatorFolder : IDisposable
 
     public string ImportWarnings { get; private set; } = "";
 
-    private string Prologue => $"$ConfirmPreference = 'None'; Set-Location '{Path}'; function global:T {{ Import-EtcdTopology ./etcd.yaml }}";
+    private string Prologue
+        => $"$ConfirmPreference = 'None'; Set-Location '{Path}'; function global:T {{ Import-EtcdTopology ./etcd.yaml }}";
 
     /// <summary>Builds a cluster with Install-EtcdCluster.</summary>
     /// <inheritdoc cref="Create" path="/param"/>
@@ -127,7 +128,8 @@ internal sealed class OperatorFolder : IDisposable
     /// <summary>Starts a script in a process of its own.</summary>
     public Process Start(string script)
     {
-        File.WriteAllText(Path + ".ps1", $"Import-Module '{BuiltModule.Manifest}'\n{RealStabilityPeriodAttribute.Script}\n{Prologue}\n{script}");
+        File.WriteAllText(
+            Path + ".ps1", $"Import-Module '{BuiltModule.Manifest}'\n{RealStabilityPeriodAttribute.Script}\n{Prologue}\n{script}");
         return Pwsh.Start("-File", Path + ".ps1");
     }
 

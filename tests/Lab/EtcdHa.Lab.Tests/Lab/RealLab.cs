@@ -1,6 +1,8 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>Reinstalls the lab's hosts with a real kubelet, kubeadm and containerd. Disposing it brings back the kubelet that the lab had.</summary>
+/// <summary>
+/// Reinstalls the lab's hosts with a real kubelet, kubeadm and containerd. Disposing it brings back the kubelet that the lab had.
+/// </summary>
 internal sealed class RealLab : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-lab-");

@@ -12,7 +12,8 @@ internal sealed class RealStabilityPeriodAttribute : BeforeAfterTestAttribute
     private const string Setting = "EtcdHa.Tests.HealthyPeriod";
 
     /// <summary>A script that gives another PowerShell process the period of the running test.</summary>
-    public static string Script => AppContext.GetData(Setting) is TimeSpan period ? $"[AppContext]::SetData('{Setting}', [timespan] '{period}')" : "";
+    public static string Script
+        => AppContext.GetData(Setting) is TimeSpan period ? $"[AppContext]::SetData('{Setting}', [timespan] '{period}')" : "";
 
     public override void Before(MethodInfo methodUnderTest, IXunitTest test) => AppContext.SetData(Setting, null);
 

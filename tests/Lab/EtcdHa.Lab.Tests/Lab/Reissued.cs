@@ -22,7 +22,8 @@ internal static class Reissued
             request.CertificateExtensions.Add(extension);
         }
 
-        using X509Certificate2 issued = request.Create(ca.SubjectName, X509SignatureGenerator.CreateForECDsa(signer), notBefore, notAfter, [1, 2, 3, 4]);
+        using X509Certificate2 issued =
+            request.Create(ca.SubjectName, X509SignatureGenerator.CreateForECDsa(signer), notBefore, notAfter, [1, 2, 3, 4]);
         return issued.ExportCertificatePem() + "\n";
     }
 }

@@ -3,7 +3,9 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>A SeaweedFS S3 server in the lab's network. Disposing it stops the server, and removes rclone and the credentials from the hosts.</summary>
+/// <summary>
+/// A SeaweedFS S3 server in the lab's network. Disposing it stops the server, and removes rclone and the credentials from the hosts.
+/// </summary>
 internal sealed class S3Server : IDisposable
 {
     public const string CredentialsFile = "/etc/etcdha/backup.env";
@@ -68,8 +70,10 @@ internal sealed class S3Server : IDisposable
     }
 
     /// <summary>Runs a shell script on this machine, with rclone on the PATH and the remote offsite defined.</summary>
-    public string Run(string script) => LocalProgram.Run(
-        "sh", ["-eus"], $"cd {_folder}\nset -a\nPATH={Programs}:$PATH\n{Credentials}{script}\n", TimeSpan.FromMinutes(3)).RequireSuccess().Output;
+    public string Run(string script)
+        => LocalProgram.Run(
+            "sh", ["-eus"], $"cd {_folder}\nset -a\nPATH={Programs}:$PATH\n{Credentials}{script}\n", TimeSpan.FromMinutes(3))
+            .RequireSuccess().Output;
 
     /// <summary>Installs rclone and the credentials file on hosts.</summary>
     public void Prepare(params LabHost[] hosts)

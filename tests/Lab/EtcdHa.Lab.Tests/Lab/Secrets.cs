@@ -21,13 +21,21 @@ internal static class Secrets
         => File.ReadAllLines(file).Where(line => line.Length > 30 && !line.StartsWith("-----", StringComparison.Ordinal));
 
     public static void RequireAbsent(string where, string text, IEnumerable<string> secrets)
-        => Assert.All(secrets, secret => Assert.False(text.Contains(secret, StringComparison.OrdinalIgnoreCase), $"{where} holds a secret that begins with {secret[..4]}"));
+        => Assert.All(secrets, secret => Assert.False(
+            text.Contains(secret, StringComparison.OrdinalIgnoreCase), $"{where} holds a secret that begins with {secret[..4]}"));
 
     private static IEnumerable<string> OfKey(string file)
     {
         using var key = ECDsa.Create();
         key.ImportFromPem(File.ReadAllText(file));
         byte[] number = key.ExportParameters(includePrivateParameters: true).D!;
-        return [Convert.ToHexString(number), Convert.ToBase64String(number).TrimEnd('='), Convert.ToBase64String(key.ExportECPrivateKey())[..40], Convert.ToBase64String(File.ReadAllBytes(file))[80..120], .. OfFile(file)];
+        return
+        [
+            Convert.ToHexString(number),
+            Convert.ToBase64String(number).TrimEnd('='),
+            Convert.ToBase64String(key.ExportECPrivateKey())[..40],
+            Convert.ToBase64String(File.ReadAllBytes(file))[80..120],
+            .. OfFile(file),
+        ];
     }
 }

@@ -2,7 +2,9 @@ using System.Management.Automation;
 
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>The base of the tests of Ctrl+C. Each test blocks a command for longer than the test waits, so only the stop request can end it.</summary>
+/// <summary>
+/// The base of the tests of Ctrl+C. Each test blocks a command for longer than the test waits, so only the stop request can end it.
+/// </summary>
 public abstract class StopTest(LabCluster cluster) : LabTest(cluster)
 {
     internal LabHost Host => Hosts[1];
@@ -35,7 +37,8 @@ public abstract class StopTest(LabCluster cluster) : LabTest(cluster)
     /// <summary>Sets <c>$other</c> to the cluster's topology, with another SSH target for infra1.</summary>
     private protected void Use(EtcdSshTarget target)
     {
-        EtcdMember[] members = [.. Cluster.Topology.Members.Select(m => m.Name == Host.Name ? m with { SshTarget = target with { ConnectTimeout = TimeSpan.FromMinutes(10) } } : m)];
+        EtcdMember[] members = [.. Cluster.Topology.Members.Select(
+            m => m.Name == Host.Name ? m with { SshTarget = target with { ConnectTimeout = TimeSpan.FromMinutes(10) } } : m)];
         Session.Set("other", Cluster.Topology with { Members = members });
     }
 }

@@ -14,14 +14,18 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <param name="BaselineWrite">The slowest write of the baseline; null if no baseline was measured.</param>
 /// <param name="Timeline">A line for each change, for the message of a failed test.</param>
 internal sealed record WatchReport(
-    int MinHealthy, int? MinProcesses, int? MostOnOneHost, int Writes, int FailedWrites, TimeSpan WorstGap, TimeSpan WorstWrite, TimeSpan? BaselineWrite,
+    int MinHealthy, int? MinProcesses, int? MostOnOneHost, int Writes, int FailedWrites, TimeSpan WorstGap,
+    TimeSpan WorstWrite, TimeSpan? BaselineWrite,
     IReadOnlyList<string> Timeline)
 {
-    private string Baseline => BaselineWrite is { } write ? string.Create(CultureInfo.InvariantCulture, $", {write.TotalSeconds:f3} s before") : "";
+    private string Baseline
+        => BaselineWrite is { } write ? string.Create(CultureInfo.InvariantCulture, $", {write.TotalSeconds:f3} s before") : "";
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"healthy endpoints: at least {MinHealthy}; etcd processes: at least {MinProcesses}, at most {MostOnOneHost} on a host; {Writes} writes, {FailedWrites} failed, {WorstGap.TotalSeconds:f1} s at most without one; the longest took {WorstWrite.TotalSeconds:f3} s{Baseline}\n{string.Join('\n', Timeline)}");
+        $"healthy endpoints: at least {MinHealthy}; etcd processes: at least {MinProcesses}, at most {MostOnOneHost} on a host; "
+            + $"{Writes} writes, {FailedWrites} failed, {WorstGap.TotalSeconds:f1} s at most without one; "
+            + $"the longest took {WorstWrite.TotalSeconds:f3} s{Baseline}\n{string.Join('\n', Timeline)}");
 }
 
 /// <summary>Keeps the worst values that a watch observed, and a timeline of changes.</summary>
@@ -144,7 +148,9 @@ internal sealed class WatchLog(IReadOnlyList<string> hosts)
         lock (_lock)
         {
             TimeSpan gap = Stopwatch.GetElapsedTime(_written);
-            return new WatchReport(_minHealthy, _minProcesses, _mostOnOneHost, _writes, _failedWrites, gap > _worstGap ? gap : _worstGap, _worstWrite, _baselineWrite, [.. _lines]);
+            return new WatchReport(
+                _minHealthy, _minProcesses, _mostOnOneHost, _writes, _failedWrites, gap > _worstGap ? gap : _worstGap,
+                _worstWrite, _baselineWrite, [.. _lines]);
         }
     }
 

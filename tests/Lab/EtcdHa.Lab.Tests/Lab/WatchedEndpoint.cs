@@ -18,7 +18,8 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
     // RangeRequest: key, count_only (field 9). Not serializable, so a quorum has to agree.
     private static readonly byte[] Range = [.. Field(1, "health"), 9 << 3, 1];
 
-    private readonly Uri _address = new($"https://{(host.Address.Contains(':', StringComparison.Ordinal) ? $"[{host.Address}]" : host.Address)}:2379");
+    private readonly Uri _address =
+        new($"https://{(host.Address.Contains(':', StringComparison.Ordinal) ? $"[{host.Address}]" : host.Address)}:2379");
     private HttpClient? _client;
     private byte[] _response = [];
 
@@ -43,7 +44,8 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
 
     /// <summary>Returns the error, or null on success.</summary>
     public async Task<string?> WriteAsync(int value, TimeSpan deadline, CancellationToken cancellation)
-        => await CallAsync("Put", [.. Field(1, Key), .. Field(2, value.ToString(CultureInfo.InvariantCulture))], deadline, cancellation).ConfigureAwait(false);
+        => await CallAsync("Put", [.. Field(1, Key), .. Field(2, value.ToString(CultureInfo.InvariantCulture))], deadline, cancellation)
+            .ConfigureAwait(false);
 
     /// <summary>Writes a key with an empty value.</summary>
     /// <returns>The error, or else the cluster ID and the revision with which etcd acknowledged the write.</returns>
@@ -118,7 +120,9 @@ internal sealed class WatchedEndpoint(LabHost host, ClientIdentities identities)
     // gRPC sends the status in the headers if there is no response message, and otherwise in the trailers.
     private static string? Status(HttpResponseMessage response)
     {
-        string? Value(string name) => (response.TrailingHeaders.TryGetValues(name, out IEnumerable<string>? values) || response.Headers.TryGetValues(name, out values))
+        string? Value(string name)
+            => (response.TrailingHeaders.TryGetValues(name, out IEnumerable<string>? values)
+                || response.Headers.TryGetValues(name, out values))
             ? values.First() : null;
         return Value("grpc-status") == "0" ? null : Value("grpc-message") ?? $"HTTP status {(int)response.StatusCode}";
     }
@@ -153,7 +157,9 @@ internal sealed class ClientIdentities(string staging)
     {
         lock (_lock)
         {
-            string? file = Directory.Exists(staging) ? Directory.EnumerateFiles(staging, "healthcheck-client.crt", SearchOption.AllDirectories).Order().FirstOrDefault() : null;
+            string? file = Directory.Exists(staging)
+                ? Directory.EnumerateFiles(staging, "healthcheck-client.crt", SearchOption.AllDirectories).Order().FirstOrDefault()
+                : null;
             if (file is not null && File.ReadAllText(file) is string pem && !_seen.ContainsKey(pem))
             {
                 _seen[pem] = X509Certificate2.CreateFromPem(pem, File.ReadAllText(Path.ChangeExtension(file, ".key")));

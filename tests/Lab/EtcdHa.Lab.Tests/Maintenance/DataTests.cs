@@ -10,13 +10,15 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public async Task Online_and_offline_defragmentation_fail_no_write()
     {
-        const string Optimize = "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0 -StagingPath $staging -Confirm:$false";
+        const string Optimize =
+            "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0 -StagingPath $staging -Confirm:$false";
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         EtcdDefragmentation online = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Member {Hosts[0].Name}", ScriptTimeout));
         string before = Hosts[1].Processes();
         using IDisposable noexec = Faults.MountNoExec(Hosts[1], "/var/lib/etcdha");
-        EtcdDefragmentation offline = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Offline -Member {Hosts[1].Name}", ScriptTimeout));
+        EtcdDefragmentation offline =
+            Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Offline -Member {Hosts[1].Name}", ScriptTimeout));
 
         Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Equal((EtcdChange.Updated, EtcdChange.Updated), (online.Status, offline.Status));
@@ -25,7 +27,8 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
             Run<EtcdMemberStatus>("$topology | Get-EtcdMember -StagingPath $staging"),
             row => Assert.Equal((0, EtcdDataState.Consistent), (row.Alarms?.Count, row.Consistency)));
 
-        ILookup<EtcdMetric, EtcdMeasurement> measured = Run<EtcdMeasurement>("$topology | Measure-EtcdCluster -StagingPath $staging").ToLookup(m => m.Metric);
+        ILookup<EtcdMetric, EtcdMeasurement> measured =
+            Run<EtcdMeasurement>("$topology | Measure-EtcdCluster -StagingPath $staging").ToLookup(m => m.Metric);
         Assert.Equal(Enum.GetValues<EtcdMetric>(), measured.Select(m => m.Key).Order());
         Assert.Equal(6, measured[EtcdMetric.PeerRoundTrip].Count());
         Assert.All(measured[EtcdMetric.PeerRoundTrip], m => Assert.Contains(m.Peer, Hosts.Select(h => h.Name)));

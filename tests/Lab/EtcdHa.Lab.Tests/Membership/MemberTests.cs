@@ -10,7 +10,8 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public async Task Fault20_A_learner_that_never_starts_is_shown_and_removed_by_its_ID_and_no_write_fails()
     {
-        Assert.All(Members(), m => Assert.Equal((EtcdMemberState.Healthy, EtcdContainerState.Running, EtcdDataOwner.ThisMember), (m.State, m.Container, m.Data)));
+        Assert.All(Members(), m => Assert.Equal(
+            (EtcdMemberState.Healthy, EtcdContainerState.Running, EtcdDataOwner.ThisMember), (m.State, m.Container, m.Data)));
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         string id = Etcdctl.AddMember(Hosts[0], Cluster.Topology, "other", "https://10.0.0.99:2380");
 
@@ -20,11 +21,13 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 
         // The advice quotes an ID that starts with a digit, because PowerShell could read it as a number.
         Assert.Matches($"Remove-EtcdMember -MemberId '?{id}", other.Remedy);
-        Assert.Matches($"^member {id} ", Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Actual);
+        Assert.Matches(
+            $"^member {id} ", Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Actual);
         Assert.Equal("MemberIdInTopology", Refusal($"Remove-EtcdMember -MemberId {Members()[0].MemberId}"));
 
         Assert.Empty(Run<object>($"$topology | {removes} -StagingPath $staging -WhatIf"));
-        EtcdMembershipChange left = Assert.Single(Run<EtcdMembershipChange>($"$topology | {removes} -StagingPath $staging -Confirm:$false"));
+        EtcdMembershipChange left =
+            Assert.Single(Run<EtcdMembershipChange>($"$topology | {removes} -StagingPath $staging -Confirm:$false"));
 
         Assert.Equal((EtcdMembershipStatus.Removed, 3, 3), (left.Status, left.Voters, left.Serving));
         Assert.Equal(Hosts.Select(h => h.Name), Members().Select(m => m.Name));
@@ -54,7 +57,9 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("MemberStopped", Refusal($"Restart-EtcdMember -Member {host.Name}"));
         LabEnvironment.Lab("off", host.Name);
         LabEnvironment.Lab("on", host.Name);
-        host.Root("for try in $(seq 100); do if systemctl -q is-active kubelet; then break; fi; sleep 0.2; done; sleep 3; if pgrep -x etcd; then exit 1; fi");
+        host.Root(
+            "for try in $(seq 100); do if systemctl -q is-active kubelet; then break; fi; sleep 0.2; done; sleep 3; "
+            + "if pgrep -x etcd; then exit 1; fi");
         Assert.Equal(EtcdMemberState.Stopped, Members().Single(m => m.Name == host.Name).State);
 
         string elsewhere = Path.Combine(Cluster.Folder, "elsewhere");
@@ -73,10 +78,18 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     public void A_member_in_the_crash_back_off_is_started_without_waiting_for_the_kubelet()
     {
         const string RaiseBackOff = "cd /run/kubelet-standin; echo 9 $(date +%s%3N) > back-off/$(cat pods/kube-system_etcd/uid)";
-        const string Crash = $"{RaiseBackOff}; kill -9 $(pgrep -x etcd); until journalctl -q _PID=$(systemctl show -p MainPID --value kubelet) | grep -q 'back-off 5m0s'; do sleep 0.2; done";
+        const string Crash =
+            $"{RaiseBackOff}; kill -9 $(pgrep -x etcd); until journalctl -q _PID=$(systemctl show -p MainPID --value kubelet) "
+            + $"| grep -q 'back-off 5m0s'; do sleep 0.2; done";
         LabHost host = Hosts[2];
 
-        foreach ((string fault, string command) in new[] { (RaiseBackOff, "Restart-EtcdMember -Member infra2"), (Crash, "Start-EtcdMember -Member infra2"), (Crash, "Install-EtcdCluster"), (Crash, "Install-EtcdStaticPod") })
+        foreach ((string fault, string command) in new[]
+        {
+            (RaiseBackOff, "Restart-EtcdMember -Member infra2"),
+            (Crash, "Start-EtcdMember -Member infra2"),
+            (Crash, "Install-EtcdCluster"),
+            (Crash, "Install-EtcdStaticPod"),
+        })
         {
             host.Root(fault);
 
@@ -92,7 +105,8 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 
     private IReadOnlyList<EtcdMemberStatus> Members() => Run<EtcdMemberStatus>("$topology | Get-EtcdMember -StagingPath $staging");
 
-    private EtcdMemberStatus Single(string command) => Assert.Single(Run<EtcdMemberStatus>($"$topology | {command} -StagingPath $staging", ScriptTimeout));
+    private EtcdMemberStatus Single(string command)
+        => Assert.Single(Run<EtcdMemberStatus>($"$topology | {command} -StagingPath $staging", ScriptTimeout));
 
     private string Refusal(string command)
         => Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).Errors[0].FullyQualifiedErrorId.Split(',')[0];

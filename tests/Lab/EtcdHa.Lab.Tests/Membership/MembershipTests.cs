@@ -45,7 +45,8 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         session.Run("$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", ScriptTimeout);
 
-        Assert.DoesNotContain("infra2", Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "infra2", Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
     }
 
     [LabFact]
@@ -78,7 +79,8 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         // Nothing is left to do, so an install restarts no member.
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
-        EtcdOperation run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors().As<EtcdOperation>().Single();
+        EtcdOperation run = session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout)
+            .RequireNoErrors().As<EtcdOperation>().Single();
         Assert.DoesNotContain(run.Phases, phase => phase.Id == "update-members");
     }
 
@@ -91,7 +93,8 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging);
 
         const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
-        hosts[2].Root($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done; rm -rf /var/lib/etcd/member; mv /root/etcd.yaml {Manifest}");
+        hosts[2].Root(
+            $"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done; rm -rf /var/lib/etcd/member; mv /root/etcd.yaml {Manifest}");
         session.Set("new", $"{hosts[3].Name}={hosts[3].Address}");
         Assert.Equal("QuorumAtRisk", Refusal(session, "Add-EtcdMember $new -HealthTimeout 3"));
         Assert.Equal("MemberAlreadyHealthy", Refusal(session, "Repair-EtcdMember -Member infra0"));
@@ -125,7 +128,10 @@ public sealed class MembershipTests(OwnClusters clusters)
         using LabSession session = Begin(hosts, out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         string known = staging + ".known_hosts";
-        File.WriteAllText(known, File.ReadAllText(LabEnvironment.KnownHosts).Replace(hosts[1].Address + ",", $"{hosts[1].Address},{Address},", StringComparison.Ordinal));
+        File.WriteAllText(
+            known,
+            File.ReadAllText(LabEnvironment.KnownHosts)
+                .Replace(hosts[1].Address + ",", $"{hosts[1].Address},{Address},", StringComparison.Ordinal));
         session.Set("topology", topology with { Ssh = topology.Ssh with { KnownHostsFile = [known] } });
         await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[2]], staging);
         string id = Id(session, "infra1");
@@ -136,7 +142,8 @@ public sealed class MembershipTests(OwnClusters clusters)
             Assert.Equal("PreflightFailed", Refusal(session, $"Set-EtcdMember -Member infra1 -Address {Address}"));
         }
 
-        Assert.Contains(hosts[1].Address, Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
+        Assert.Contains(
+            hosts[1].Address, Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
         RequireWhatIf(session, $"Set-EtcdMember -Member infra1 -Address {Address}", "update-peer-url", hosts);
         EtcdMembershipChange moved = Change(session, $"Set-EtcdMember -Member infra1 -Address {Address}");
         Assert.Equal((EtcdMembershipStatus.Moved, id, 3), (moved.Status, moved.MemberId, moved.Serving));
@@ -144,7 +151,9 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         EtcdMembershipChange renamed = Change(session, "Set-EtcdMember -Member infra1 -NewName etcd-b");
         Assert.Equal((EtcdMembershipStatus.Renamed, id, 3), (renamed.Status, renamed.MemberId, renamed.Serving));
-        Assert.Equal(["etcd-b", "infra0", "infra2", "pki"], Directory.GetDirectories(staging).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["etcd-b", "infra0", "infra2", "pki"],
+            Directory.GetDirectories(staging).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
         Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: 2 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
@@ -191,9 +200,11 @@ public sealed class MembershipTests(OwnClusters clusters)
         using LabSession session = Begin(hosts.Take(3), out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         await using ClusterWatch observer = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
-        session.Set("new", new EtcdMember(hosts[3].Name, hosts[3].Address) { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
+        session.Set(
+            "new", new EtcdMember(hosts[3].Name, hosts[3].Address) { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
 
-        ScriptResult failed = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeout 15 -CatchUpTimeout 15", ScriptTimeout);
+        ScriptResult failed = session.Run(
+            "$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeout 15 -CatchUpTimeout 15", ScriptTimeout);
 
         Assert.NotEmpty(failed.Errors);
         Assert.Contains(failed.Warnings, w => w.Contains("never started and was removed", StringComparison.Ordinal));
@@ -283,7 +294,8 @@ public sealed class MembershipTests(OwnClusters clusters)
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         EtcdDataComparison[] rows =
-            [.. session.Run("1..40 | ForEach-Object { ($topology | Get-EtcdMember -StagingPath $staging).Comparison }", ScriptTimeout).As<EtcdDataComparison>()];
+            [.. session.Run("1..40 | ForEach-Object { ($topology | Get-EtcdMember -StagingPath $staging).Comparison }", ScriptTimeout)
+                .As<EtcdDataComparison>()];
 
         Assert.True(rows.DistinctBy(r => r.CompactRevision).Count() > 3);
         Assert.Contains(rows, r => r.State == EtcdDataState.Consistent);
@@ -296,19 +308,22 @@ public sealed class MembershipTests(OwnClusters clusters)
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
-        string put = $"podman exec -i etcd-etcd etcdctl --endpoints=https://{hosts[0].Address}:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt"
+        string put =
+            $"podman exec -i etcd-etcd etcdctl --endpoints=https://{hosts[0].Address}:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt"
             + " --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key put";
         hosts[0].Root($"for i in $(seq 200); do head -c 750000 /dev/urandom | base64 -w0 | {put} big/$i >/dev/null; done", timeoutSec: 600);
         await using ClusterWatch observer = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
         using IDisposable slow = Firewall.DropBetweenHosts($"ip daddr {hosts[3].Address} limit rate over 4 mbytes/second burst 512 kbytes");
 
         session.Set("new", $"{hosts[3].Name}={hosts[3].Address}");
-        ScriptResult added = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
+        ScriptResult added =
+            session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         EtcdMembershipChange joined = Assert.Single(added.As<EtcdMembershipChange>());
 
         TestContext.Current.TestOutputHelper?.WriteLine($"{joined.Duration}; {observer.Seen()}");
         Assert.Equal((4, 4), (joined.Voters, joined.Serving));
-        Assert.Contains(added.Progress, p => $"{p.StatusDescription} {p.CurrentOperation}".Contains("Receiving data: ", StringComparison.Ordinal));
+        Assert.Contains(
+            added.Progress, p => $"{p.StatusDescription} {p.CurrentOperation}".Contains("Receiving data: ", StringComparison.Ordinal));
         Assert.Equal("200", hosts[3].Ctl("ctl get big/ --prefix --keys-only --consistency=s | grep -c big"));
         Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: 3 }, observer.Seen().ToString());
     }
@@ -317,7 +332,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     public void Fault79_A_member_with_corrupt_data_is_repaired_and_the_alarm_is_cleared()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
-        using LabSession session = Begin(hosts, out _, "-ExtraArg experimental-initial-corrupt-check=false, experimental-corrupt-check-time=2s");
+        using LabSession session =
+            Begin(hosts, out _, "-ExtraArg experimental-initial-corrupt-check=false, experimental-corrupt-check-time=2s");
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "put fault value-right");
         hosts[1].Root("""
@@ -333,7 +349,10 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Clear-EtcdAlarm -StagingPath $staging -WhatIf").RequireNoErrors().Output);
         Assert.Equal("DataInconsistent", Refusal(session, "Clear-EtcdAlarm"));
 
-        Assert.Equal(3, Change(session, "Get-EtcdMember -StagingPath $staging | Where-Object Consistency -EQ Inconsistent | Repair-EtcdMember").Serving);
+        Assert.Equal(
+            3,
+            Change(
+                session, "Get-EtcdMember -StagingPath $staging | Where-Object Consistency -EQ Inconsistent | Repair-EtcdMember").Serving);
 
         Assert.Empty(session.Run(Alarms).RequireNoErrors().Output);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "put fault again");
@@ -351,18 +370,24 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     private static string Id(LabSession session, string member)
-        => session.Run($"($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum.Members | Where-Object Name -EQ {member} | ForEach-Object Id").RequireNoErrors().Text();
+        => session.Run(
+            $"($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum.Members "
+            + $"| Where-Object Name -EQ {member} | ForEach-Object Id")
+            .RequireNoErrors().Text();
 
     private static EtcdMemberState State(LabSession session, string member)
-        => session.Run($"$topology | Get-EtcdMember -Member {member} -StagingPath $staging").RequireNoErrors().As<EtcdMemberStatus>().Single().State;
+        => session.Run($"$topology | Get-EtcdMember -Member {member} -StagingPath $staging")
+            .RequireNoErrors().As<EtcdMemberStatus>().Single().State;
 
     private static string Refusal(LabSession session, string command)
-        => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).Errors[0].FullyQualifiedErrorId.Split(',')[0];
+        => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).Errors[0]
+            .FullyQualifiedErrorId.Split(',')[0];
 
     // Runs the command, and continues with the topology of its result.
     private static EtcdMembershipChange Change(LabSession session, string command)
     {
-        ScriptResult result = session.Run($"$change = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $change.Topology; $change", ScriptTimeout);
+        ScriptResult result = session.Run(
+            $"$change = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $change.Topology; $change", ScriptTimeout);
         return Assert.Single(result.RequireNoErrors().As<EtcdMembershipChange>());
     }
 

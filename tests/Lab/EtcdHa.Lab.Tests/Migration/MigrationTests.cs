@@ -22,7 +22,8 @@ public sealed class MigrationTests(OwnClusters clusters)
         Assert.Equal("MigrationRefused", folder.ErrorOf($"{Move}, infra1=10.0.0.7 -WhatIf"));
         Assert.Equal("MigrationClientsUnknown", folder.ErrorOf($"{Move} -KnownClient {cluster.Old[1].Address}"));
         using (cluster.New[2].Inject(
-            "systemd-run --collect --unit=other-client bash -c 'exec 3<>/dev/tcp/10.0.0.6/2379; sleep 900'; until grep -q ':094B 01 ' /proc/net/tcp; do sleep 0.1; done",
+            "systemd-run --collect --unit=other-client bash -c 'exec 3<>/dev/tcp/10.0.0.6/2379; sleep 900'; "
+                + "until grep -q ':094B 01 ' /proc/net/tcp; do sleep 0.1; done",
             "systemctl stop other-client"))
         {
             Assert.Equal("MigrationClientsUnknown", folder.ErrorOf(Move));
@@ -38,7 +39,8 @@ public sealed class MigrationTests(OwnClusters clusters)
         Assert.Equal(before, cluster.Old.Concat(cluster.New).Select(host => host.Fingerprint()));
         Parallel.ForEach(cluster.Old, host => host.Root("rm /run/configmap.json"));
         Assert.Contains("could not be read", folder.Run(Move).Errors[0].ToString(), StringComparison.Ordinal);
-        cluster.Old[0].Root($"sed -i 's|^    - --etcd-servers=.*|&\\n    - --etcd-servers-overrides=/events#https://localhost:2379|' {ApiServer.Manifest}");
+        cluster.Old[0].Root(
+            $"sed -i 's|^    - --etcd-servers=.*|&\\n    - --etcd-servers-overrides=/events#https://localhost:2379|' {ApiServer.Manifest}");
         Assert.Contains("--etcd-servers-overrides", folder.Run(Move).Errors[0].ToString(), StringComparison.Ordinal);
     }
 
@@ -71,7 +73,8 @@ public sealed class MigrationTests(OwnClusters clusters)
         }
 
         using OperatorFolder stale = folder.Copy("-stale");
-        EtcdFinding finding = Assert.Single(folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().Findings, f => f.IsProblem);
+        EtcdFinding finding =
+            Assert.Single(folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().Findings, f => f.IsProblem);
         Assert.Equal(EtcdFindingId.MigrationUnfinished, finding.Id);
 
         cluster.Old[1].Root($"mv {MemberData.Manifest} /etc/kubernetes/etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.1; done");
@@ -89,7 +92,8 @@ public sealed class MigrationTests(OwnClusters clusters)
 
         // A second attempt, in which the operator has already removed an old member.
         folder.Succeed($"{Move} -KeepOldMembers");
-        cluster.New[0].Ctl("for try in $(seq 30); do ctl member remove $(ctl member list | grep infra1, | cut -d, -f1) && exit 0; sleep 1; done; exit 1");
+        cluster.New[0].Ctl(
+            "for try in $(seq 30); do ctl member remove $(ctl member list | grep infra1, | cut -d, -f1) && exit 0; sleep 1; done; exit 1");
         Assert.Equal("MigrationNotUndoable", folder.ErrorOf($"{Move} -Undo"));
         folder.Succeed(finding.Actions.Single(action => action.Condition == EtcdActionCondition.MaintenanceIsFinished).Command);
         Assert.Equal(EtcdFindingId.LocalStateStale, stale.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().Findings[0].Id);
@@ -125,7 +129,8 @@ public sealed class MigrationTests(OwnClusters clusters)
             Assert.Contains("/etc/etcd/server.crt", File.ReadAllText(refreshed.TopologyFile), StringComparison.Ordinal);
             Assert.Equal(
                 [EtcdFindingId.MigrationUnfinished],
-                refreshed.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().Findings.Where(f => f.IsProblem).Select(f => f.Id));
+                refreshed.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single()
+                    .Findings.Where(f => f.IsProblem).Select(f => f.Id));
         }
 
         // The run is killed after it has removed the old members. It waits at the next phase, because systemctl hangs.
@@ -140,13 +145,16 @@ public sealed class MigrationTests(OwnClusters clusters)
         }
 
         EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
-        Assert.Equal([EtcdFindingId.MigrationUnfinished], status.Findings.Where(f => f.IsProblem && f.Id != EtcdFindingId.HostLocked).Select(f => f.Id));
+        Assert.Equal(
+            [EtcdFindingId.MigrationUnfinished],
+            status.Findings.Where(f => f.IsProblem && f.Id != EtcdFindingId.HostLocked).Select(f => f.Id));
         folder.Succeed("T | Unlock-EtcdHost -NewMember infra3=10.0.0.9, infra4=10.0.0.10");
         folder.Succeed(status.NextSteps.Single(step => step.Cmdlet == "Move-EtcdCluster").Command);
 
         RunbookTest.RequireCluster(added, "yes");
         Assert.All(cluster.Hosts, host => Assert.Equal(
-            "disabled\ninactive", host.Root("systemctl start etcd-member; systemctl is-enabled etcd-member || :; systemctl is-active etcd-member || :")));
+            "disabled\ninactive",
+            host.Root("systemctl start etcd-member; systemctl is-enabled etcd-member || :; systemctl is-active etcd-member || :")));
         folder.RequireNoDrift();
         folder.Succeed("T | Update-EtcdCertificate");
     }

@@ -2,7 +2,9 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
 
-/// <summary>Stacked etcd on the lab's first two hosts, with the stand-in API server, and an operator's folder that has imported it.</summary>
+/// <summary>
+/// Stacked etcd on the lab's first two hosts, with the stand-in API server, and an operator's folder that has imported it.
+/// </summary>
 internal sealed class StackedCluster : IDisposable
 {
     public const string Move = "Move-EtcdCluster -NewMember infra2=10.0.0.8, infra3=10.0.0.9, infra4=10.0.0.10";
@@ -39,7 +41,8 @@ internal sealed class StackedCluster : IDisposable
     public OperatorFolder Folder { get; }
 
     /// <summary>kubeadm's ClusterConfiguration.</summary>
-    public string Configuration => (string)System.Text.Json.Nodes.JsonNode.Parse(Old[0].Root("cat /run/configmap.json"))!["data"]!["ClusterConfiguration"]!;
+    public string Configuration
+        => (string)System.Text.Json.Nodes.JsonNode.Parse(Old[0].Root("cat /run/configmap.json"))!["data"]!["ClusterConfiguration"]!;
 
     /// <summary>Verifies that every API server is ready and uses these endpoints.</summary>
     public void RequireApiServersUse(string endpoints) => Assert.All(Old, host => Assert.Equal(

@@ -48,17 +48,25 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     {
         const string Path = "/etc/kubernetes/pki/etcd/ca.crt";
         using IDisposable other = Host.Inject($"cp -p {Path} /root/ca.crt.kept", $"mv /root/ca.crt.kept {Path}");
-        Host.Write(Path, Run<string>("$null = $topology | New-EtcdCertificateAuthority -StagingPath $staging/../other-ca; [IO.File]::ReadAllText(\"$staging/../other-ca/pki/etcd/ca.crt\")").Single());
+        Host.Write(
+            Path,
+            Run<string>(
+                "$null = $topology | New-EtcdCertificateAuthority -StagingPath $staging/../other-ca; "
+                + "[IO.File]::ReadAllText(\"$staging/../other-ca/pki/etcd/ca.crt\")").Single());
 
         EtcdHostCheck[] wrong = [.. Check().Where(r => r.Severity >= EtcdCheckSeverity.Warning)];
 
         Assert.All(wrong, r => Assert.Equal((Host.Name, EtcdHostCheckKind.Certificates), (r.Member.Name, r.Check)));
-        Assert.Contains(wrong, r => r.Severity == EtcdCheckSeverity.Error && r.Finding == "differs from the CA in the staging folder: etcd/ca.crt");
+        Assert.Contains(
+            wrong, r => r.Severity == EtcdCheckSeverity.Error && r.Finding == "differs from the CA in the staging folder: etcd/ca.crt");
     }
 
     // A probe file that is created and deleted changes the time of its directory. etcd itself writes to none of these paths.
     private static string[] WithoutDirectoryTimes(IEnumerable<string> fingerprints)
-        => [.. fingerprints.SelectMany(f => f.Split('\n')).Select(l => l.Split(' ')).Select(f => f is [_, "d", ..] ? string.Join(' ', f[..4]) : string.Join(' ', f))];
+        => [.. fingerprints.SelectMany(f => f.Split('\n'))
+            .Select(l => l.Split(' '))
+            .Select(f => f is [_, "d", ..] ? string.Join(' ', f[..4]) : string.Join(' ', f))];
 
-    private EtcdHostCheck[] Check() => [.. Run<EtcdHostCheck>("$topology | Test-EtcdHost -Detailed -StagingPath $staging -SkipDiskLatency")];
+    private EtcdHostCheck[] Check()
+        => [.. Run<EtcdHostCheck>("$topology | Test-EtcdHost -Detailed -StagingPath $staging -SkipDiskLatency")];
 }

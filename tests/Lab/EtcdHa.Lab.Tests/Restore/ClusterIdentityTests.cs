@@ -26,7 +26,8 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         Assert.Equal("HostBelongsToOtherCluster", folder.ErrorOf("Uninstall-EtcdCluster ./drill/etcd.yaml"));
         Assert.Equal("RefreshClusterNotFound", folder.ErrorOf("Import-EtcdTopology ./drill/etcd.yaml | Import-EtcdCluster -Refresh"));
         Assert.Equal("RestoreSourceForeign", folder.ErrorOf($"T | Restore-EtcdCluster -SnapshotPath $drill.Path {Name} -Rollback"));
-        Assert.Equal(EtcdClusterState.Ok, folder.Succeed("T | Get-EtcdCluster -BackupPath ./backups").As<EtcdClusterStatus>().Single().State);
+        Assert.Equal(
+            EtcdClusterState.Ok, folder.Succeed("T | Get-EtcdCluster -BackupPath ./backups").As<EtcdClusterStatus>().Single().State);
     }
 
     [LabFact]

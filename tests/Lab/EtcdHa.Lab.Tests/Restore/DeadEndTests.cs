@@ -42,7 +42,8 @@ public sealed class DeadEndTests(OwnClusters clusters)
         MemberData.LoseData(hosts[1], hosts[2]);
 
         folder.Succeed(
-            $"T | Restore-EtcdCluster -FromMember infra0 -Address infra1={hosts[3].Address}, infra2={hosts[4].Address} -ClusterName \"$(T)\"");
+            $"T | Restore-EtcdCluster -FromMember infra0 -Address infra1={hosts[3].Address}, "
+            + $"infra2={hosts[4].Address} -ClusterName \"$(T)\"");
 
         Assert.Equal("yes", hosts[3].Kept());
         Assert.All([hosts[1], hosts[2]], host => host.Root($"if pgrep -x etcd; then exit 1; fi; test ! -e {MemberData.Manifest}"));
@@ -72,7 +73,8 @@ public sealed class DeadEndTests(OwnClusters clusters)
         Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
         folder.RequireNoDrift();
 
-        EtcdClusterStatus Status() => folder.Succeed("T | Get-EtcdCluster -BackupPath ./backups -Timeout 40").As<EtcdClusterStatus>().Single();
+        EtcdClusterStatus Status()
+            => folder.Succeed("T | Get-EtcdCluster -BackupPath ./backups -Timeout 40").As<EtcdClusterStatus>().Single();
     }
 
     private OperatorFolder BuildWithBackup()

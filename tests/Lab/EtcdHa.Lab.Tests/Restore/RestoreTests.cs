@@ -40,7 +40,9 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         StopEtcd(_hosts[1]);
         Assert.Equal("QuorumRecoverable", Refusal("-FromMember infra0"));
         Wipe(_hosts[1]);
-        Assert.Equal([(EtcdRecoveryMethod.RestoreFromMember, "infra0"), (EtcdRecoveryMethod.None, "infra1"), (EtcdRecoveryMethod.None, "infra2")], RecoveryOptions());
+        Assert.Equal(
+            [(EtcdRecoveryMethod.RestoreFromMember, "infra0"), (EtcdRecoveryMethod.None, "infra1"), (EtcdRecoveryMethod.None, "infra2")],
+            RecoveryOptions());
         Assert.Equal("SurvivorDataMissing", Refusal("-FromMember infra1"));
         Assert.Empty(Restore("-FromMember infra0 -WhatIf").Output);
         Assert.Contains("outage", _session.HostLines[^1], StringComparison.Ordinal);
@@ -98,7 +100,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal("", Etcdctl(restored.Topology, "alarm list"));
         ScriptResult compared = _session.Run("$topology | Get-EtcdMember -StagingPath $staging").RequireNoErrors();
         Assert.Equal(3, compared.As<EtcdMemberStatus>().Count(row => row.Consistency == EtcdDataState.Consistent));
-        Assert.True(restored.Revision >= restored.RestoredRevision + 1_000_000_000, $"{restored.Revision} after {restored.RestoredRevision}");
+        Assert.True(
+            restored.Revision >= restored.RestoredRevision + 1_000_000_000, $"{restored.Revision} after {restored.RestoredRevision}");
     }
 
     [LabFact]
@@ -231,10 +234,13 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     private IEnumerable<(EtcdRecoveryMethod, string)> RecoveryOptions(string parameters = "")
-        => _session.Run($"$topology | Get-EtcdRecoveryOption -StagingPath $staging {parameters}").RequireNoErrors().As<EtcdRecoveryOption>().Select(o => (o.Method, o.Source));
+        => _session.Run($"$topology | Get-EtcdRecoveryOption -StagingPath $staging {parameters}").RequireNoErrors()
+            .As<EtcdRecoveryOption>()
+            .Select(o => (o.Method, o.Source));
 
     private ScriptResult Run(string parameters, string name)
-        => _session.Run($"$topology | Restore-EtcdCluster {parameters} -ClusterName '{name}' -StagingPath $staging -Confirm:$false", ScriptTimeout);
+        => _session.Run(
+            $"$topology | Restore-EtcdCluster {parameters} -ClusterName '{name}' -StagingPath $staging -Confirm:$false", ScriptTimeout);
 
     private ScriptResult Restore(string parameters) => Run(parameters, "infra0,infra1,infra2").RequireNoErrors();
 

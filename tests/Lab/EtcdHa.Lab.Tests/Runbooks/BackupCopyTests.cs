@@ -51,7 +51,10 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
         Assert.Equal("", s3.Run($"grep -rlE 'original|{s3.Secret}' {Workstation.Folder}/offsite || :"));
 
         output += runbook.RunToEnd();
-        Assert.Contains("original", File.ReadAllText(Assert.Single(Directory.GetFiles(Workstation.Folder + "/offsite", "*.db"))), StringComparison.Ordinal);
+        Assert.Contains(
+            "original",
+            File.ReadAllText(Assert.Single(Directory.GetFiles(Workstation.Folder + "/offsite", "*.db"))),
+            StringComparison.Ordinal);
         Assert.DoesNotContain(s3.Secret, output + leader.Root("journalctl --no-pager -q"), StringComparison.Ordinal);
         EtcdBackup backup = Succeed("Get-EtcdBackup ./offsite").As<EtcdBackup>().First();
         EtcdTopology topology = Topology("./etcd.yaml");
@@ -105,8 +108,12 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
         Succeed("Remove-EtcdMember ./etcd.yaml -Member infra3 -Confirm:$false");
         RequireSettled();
 
-        Assert.Equal(desired, Succeed($"Import-EtcdCluster ubuntu@{Members[0].Address} -StagingPath ./imported").As<EtcdTopology>().Single().BackupSchedule);
-        File.WriteAllText(Workstation.TopologyFile, File.ReadAllText(Workstation.TopologyFile).Replace("keepDaily: 7", "keepDaily: 1", StringComparison.Ordinal));
+        Assert.Equal(
+            desired,
+            Succeed($"Import-EtcdCluster ubuntu@{Members[0].Address} -StagingPath ./imported").As<EtcdTopology>().Single().BackupSchedule);
+        File.WriteAllText(
+            Workstation.TopologyFile,
+            File.ReadAllText(Workstation.TopologyFile).Replace("keepDaily: 7", "keepDaily: 1", StringComparison.Ordinal));
         Succeed("Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh -Confirm:$false");
         Assert.Equal(desired, Topology("./etcd.yaml").BackupSchedule);
         RequireSettled();
@@ -149,6 +156,9 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
 
     private void CreateKey() => LocalProgram.Run(
         "openssl",
-        ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=etcd-backup", "-keyout", Workstation.Folder + "/backup.key", "-out", Workstation.Folder + "/backup.crt"],
+        [
+            "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=etcd-backup", "-keyout", Workstation.Folder + "/backup.key",
+            "-out", Workstation.Folder + "/backup.crt",
+        ],
         null, TimeSpan.FromMinutes(1)).RequireSuccess();
 }

@@ -10,7 +10,8 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
         Install();
         string key = Workstation.Folder + "/backup";
         LocalProgram.Run(
-            "openssl", ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=etcd-backup", "-keyout", key + ".key", "-out", key + ".crt"],
+            "openssl",
+            ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=etcd-backup", "-keyout", key + ".key", "-out", key + ".crt"],
             null, TimeSpan.FromMinutes(1)).RequireSuccess();
         using RunbookRun runbook = Open("backup.md");
 
@@ -78,7 +79,9 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
             """);
 
         runbook.RunUntil("raise the quota in etcd.yaml");
-        File.WriteAllText(Workstation.TopologyFile, File.ReadAllText(Workstation.TopologyFile).Replace("16777216", "4294967296", StringComparison.Ordinal));
+        File.WriteAllText(
+            Workstation.TopologyFile,
+            File.ReadAllText(Workstation.TopologyFile).Replace("16777216", "4294967296", StringComparison.Ordinal));
 
         runbook.RunToEnd();
         RequireCluster(Members);

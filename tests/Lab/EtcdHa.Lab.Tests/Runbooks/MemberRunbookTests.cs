@@ -34,12 +34,15 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
         runbook.RunUntil("the cluster has four members");
         RequireCluster([.. Members, Spare]);
         RequireApiServerUses([.. Members, Spare]);
-        Members[1].Root("pid=$(pgrep -x etcd); setsid -f tail -n +1 -f --pid=$pid $(ls -t /var/log/pods/*/etcd/*.log | head -n 1) > /run/etcd.log 2>&1");
+        Members[1].Root(
+            "pid=$(pgrep -x etcd); setsid -f tail -n +1 -f --pid=$pid $(ls -t /var/log/pods/*/etcd/*.log "
+            + "| head -n 1) > /run/etcd.log 2>&1");
 
         runbook.RunToEnd();
         RequireCluster([Members[0], Members[2], Spare]);
         RequireApiServerUses([Members[0], Members[2], Spare]);
-        Members[1].Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
+        Members[1].Root(
+            "if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
         Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Empty(Succeed("Compare-EtcdCluster ./etcd.yaml").Output);
 

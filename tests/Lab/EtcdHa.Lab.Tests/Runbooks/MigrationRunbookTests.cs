@@ -2,7 +2,9 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Runbooks;
 
-/// <summary>Migrates a cluster that real kubeadm has built, under a client that keeps writing and fails over between the API servers.</summary>
+/// <summary>
+/// Migrates a cluster that real kubeadm has built, under a client that keeps writing and fails over between the API servers.
+/// </summary>
 [Collection<OwnCluster>]
 public sealed class MigrationRunbookTests : IDisposable
 {
@@ -57,7 +59,8 @@ public sealed class MigrationRunbookTests : IDisposable
             kubeadm init phase control-plane apiserver --config /root/migrated.yaml --dry-run
             find /etc/kubernetes/tmp -name '*.yaml' -exec cat {} +
             """);
-        Assert.Contains("--etcd-servers=https://10.0.0.6:2379,https://10.0.0.7:2379,https://10.0.0.8:2379", generated, StringComparison.Ordinal);
+        Assert.Contains(
+            "--etcd-servers=https://10.0.0.6:2379,https://10.0.0.7:2379,https://10.0.0.8:2379", generated, StringComparison.Ordinal);
         Assert.DoesNotContain("--data-dir", generated, StringComparison.Ordinal);
 
         // The lab has no further host, so the second node leaves and joins again.
@@ -82,7 +85,8 @@ public sealed class MigrationRunbookTests : IDisposable
         Assert.Equal(before, State());
         Assert.All(_external, host => host.Root("if pgrep -x etcd; then exit 1; fi"));
 
-        string[] State() => [.. _controlPlane.Select(host => host.Root("cat /etc/kubernetes/manifests/*; pgrep -x etcd") + host.Kubectl(Configuration))];
+        string[] State()
+            => [.. _controlPlane.Select(host => host.Root("cat /etc/kubernetes/manifests/*; pgrep -x etcd") + host.Kubectl(Configuration))];
     }
 
     public void Dispose()

@@ -25,7 +25,9 @@ public sealed class MonitoringRunbookTests(OwnClusters clusters) : RunbookTest(c
         Install();
         string client = $"{Pki}/apiserver-etcd-client.crt";
         DateTimeOffset now = DateTimeOffset.UtcNow;
-        ControlPlane.Write(client, Reissued.By(Workstation.Staging, Workstation.Staging + "/infra0/pki/apiserver-etcd-client", now.AddDays(-1), now.AddDays(6)));
+        ControlPlane.Write(
+            client,
+            Reissued.By(Workstation.Staging, Workstation.Staging + "/infra0/pki/apiserver-etcd-client", now.AddDays(-1), now.AddDays(6)));
         using RunbookRun runbook = Open("unattended-jobs.md");
 
         runbook.RunToEnd();

@@ -13,14 +13,17 @@ internal static partial class RecordedOutput
     public static string? Difference(string recorded, string printed, bool isTrimmed)
     {
         // A warning can move a table across the limit of a trimmed block, so only the beginning is compared.
-        bool hasSameShape = isTrimmed ? Shape(printed).StartsWith(Shape(recorded), StringComparison.Ordinal) : Shape(printed) == Shape(recorded);
+        bool hasSameShape = isTrimmed
+            ? Shape(printed).StartsWith(Shape(recorded), StringComparison.Ordinal)
+            : Shape(printed) == Shape(recorded);
         if (!hasSameShape)
         {
             return $"The table headers or the Booleans differ. Recorded:\n{recorded}";
         }
 
         string words = Words(printed);
-        string[] stale = [.. recorded.Split('\n').Where(line => line != Ellipsis && !words.Contains(Words(line), StringComparison.Ordinal))];
+        string[] stale =
+            [.. recorded.Split('\n').Where(line => line != Ellipsis && !words.Contains(Words(line), StringComparison.Ordinal))];
         return stale.Length == 0 ? null : $"No longer printed:\n{string.Join('\n', stale)}";
     }
 
@@ -37,6 +40,7 @@ internal static partial class RecordedOutput
     private static partial Regex Spaces();
 
     // A fingerprint, a hexadecimal ID, a number with its unit, a role, or the line under a table header.
-    [GeneratedRegex(@"SHA256:\S+|\b[0-9a-f]{6,}\b|\d[\d.,]*( ?(ms|s|m|min|h|B|kB|MB|GB)(?![A-Za-z]))?|\b([Ll]eader|[Ff]ollower)\b|-{2,}(?=\s|$)")]
+    [GeneratedRegex(
+        @"SHA256:\S+|\b[0-9a-f]{6,}\b|\d[\d.,]*( ?(ms|s|m|min|h|B|kB|MB|GB)(?![A-Za-z]))?|\b([Ll]eader|[Ff]ollower)\b|-{2,}(?=\s|$)")]
     private static partial Regex Varying();
 }

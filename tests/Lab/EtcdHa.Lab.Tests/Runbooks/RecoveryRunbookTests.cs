@@ -126,7 +126,8 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
 
         EtcdClusterStatus status = Succeed("Get-EtcdCluster ./etcd.yaml").As<EtcdClusterStatus>().Single();
 
-        string[] commands = [.. status.Findings.Where(f => f.Severity > EtcdFindingSeverity.Info).SelectMany(f => f.Actions).Select(a => a.Command ?? "")];
+        string[] commands =
+            [.. status.Findings.Where(f => f.Severity > EtcdFindingSeverity.Info).SelectMany(f => f.Actions).Select(a => a.Command ?? "")];
         Assert.NotEmpty(commands);
         Assert.All(commands, command => Assert.Contains("-Refresh", command, StringComparison.Ordinal));
         Succeed(commands[0] + " -Confirm:$false");
@@ -152,7 +153,8 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
 
         runbook.RunToEnd();
         Assert.Equal("RestoreSourceForeign", ErrorOf(
-            $"Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./other/snapshot.db -ClusterName prod -CopyName second -Address infra0={Spare.Address} -WhatIf"));
+            $"Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./other/snapshot.db -ClusterName prod -CopyName second "
+            + $"-Address infra0={Spare.Address} -WhatIf"));
         Assert.Equal(before, Original());
         RequireCluster(Members, kept: "after-backup");
 
@@ -171,7 +173,10 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
         {
             LabEnvironment.Lab("cut", "infra1");
             LabEnvironment.Lab("cut", "infra2");
-            Assert.Contains("-SingleMember", Succeed("(Get-EtcdRecoveryOption ./etcd.yaml).Command -join ';'").As<string>().Single(), StringComparison.Ordinal);
+            Assert.Contains(
+                "-SingleMember",
+                Succeed("(Get-EtcdRecoveryOption ./etcd.yaml).Command -join ';'").As<string>().Single(),
+                StringComparison.Ordinal);
             using RunbookRun runbook = Open("last-member.md");
 
             runbook.RunUntil("a new host is ready");

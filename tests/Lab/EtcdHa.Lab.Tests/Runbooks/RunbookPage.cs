@@ -13,7 +13,8 @@ internal sealed record RunbookItem(string Directive, string Language, string Cod
     public bool IsStep => Language.Length == 0;
 
     /// <summary>The argument of a directive such as <c>trim 12</c>; null if the block has a different directive.</summary>
-    public string? Argument(string keyword) => Directive.StartsWith(keyword + " ", StringComparison.Ordinal) ? Directive[(keyword.Length + 1)..] : null;
+    public string? Argument(string keyword)
+        => Directive.StartsWith(keyword + " ", StringComparison.Ordinal) ? Directive[(keyword.Length + 1)..] : null;
 }
 
 /// <summary>A Markdown file in docs/runbooks. tests/Lab/README.md describes the format.</summary>

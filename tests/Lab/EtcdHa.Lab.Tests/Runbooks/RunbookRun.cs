@@ -86,12 +86,15 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
         session.Set("runbookCode", block.Code);
         session.Run(Terminal, TimeSpan.FromMinutes(8)).RequireNoErrors();
 
-        string text = Color().Replace(string.Join('\n', session.HostLines.Skip(start)), "").Replace(workstation.Home, Workstation.ShownHome, StringComparison.Ordinal);
+        string text = Color()
+            .Replace(string.Join('\n', session.HostLines.Skip(start)), "")
+            .Replace(workstation.Home, Workstation.ShownHome, StringComparison.Ordinal);
         string[] lines = [.. text.Split('\n').SelectMany(line => Wrap(line.TrimEnd()))];
         string printed = Join(lines);
         TestContext.Current.TestOutputHelper?.WriteLine(printed);
 
-        IEnumerable<string> errors = session.Get<ErrorRecord>("runbookErrors").Select(error => error.FullyQualifiedErrorId.Split(',')[0]).Distinct();
+        IEnumerable<string> errors =
+            session.Get<ErrorRecord>("runbookErrors").Select(error => error.FullyQualifiedErrorId.Split(',')[0]).Distinct();
         Assert.Equal(block.Argument("error") ?? "", string.Join(' ', errors));
 
         lines = printed.TrimEnd('\n').Split('\n');

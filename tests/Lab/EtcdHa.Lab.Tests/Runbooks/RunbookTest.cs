@@ -39,14 +39,17 @@ public abstract class RunbookTest : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Verifies with etcdctl that exactly these hosts are voting members, that each accepts a write, and that each has the key that
-    /// <see cref="Install"/> wrote.</summary>
+    /// <summary>Verifies with etcdctl that exactly these hosts are voting members, that each accepts a write, and that each has the key
+    /// that <see cref="Install"/> wrote.</summary>
     internal static void RequireCluster(LabHost[] hosts, string kept = "original")
     {
-        JsonElement[] members = [.. JsonDocument.Parse(hosts[0].Ctl("ctl member list --write-out=json")).RootElement.GetProperty("members").EnumerateArray()];
-        Assert.Equal(hosts.Select(h => $"https://{h.Address}:2380").Order(), members.Select(m => m.GetProperty("peerURLs")[0].GetString()).Order());
+        JsonElement[] members =
+            [.. JsonDocument.Parse(hosts[0].Ctl("ctl member list --write-out=json")).RootElement.GetProperty("members").EnumerateArray()];
+        Assert.Equal(
+            hosts.Select(h => $"https://{h.Address}:2380").Order(), members.Select(m => m.GetProperty("peerURLs")[0].GetString()).Order());
         Assert.DoesNotContain(members, member => member.TryGetProperty("isLearner", out _));
-        Assert.All(hosts, host => Assert.Equal(kept, host.Ctl("ctl put probe 1 --command-timeout=30s >/dev/null; ctl get kept --print-value-only --command-timeout=30s")));
+        Assert.All(hosts, host => Assert.Equal(
+            kept, host.Ctl("ctl put probe 1 --command-timeout=30s >/dev/null; ctl get kept --print-value-only --command-timeout=30s")));
     }
 
     internal RunbookRun Open(string name) => new(name, Workstation);
@@ -88,7 +91,8 @@ public abstract class RunbookTest : IDisposable
     /// <summary>Verifies that the API server is ready and uses exactly these members.</summary>
     internal void RequireApiServerUses(LabHost[] hosts)
     {
-        string servers = ControlPlane.Root($"tr '\\000' '\\n' < /proc/{ApiServer.ReadyProcess(ControlPlane)}/cmdline | sed -n 's/^--etcd-servers=//p'");
+        string servers = ControlPlane.Root(
+            $"tr '\\000' '\\n' < /proc/{ApiServer.ReadyProcess(ControlPlane)}/cmdline | sed -n 's/^--etcd-servers=//p'");
         Assert.Equal(Endpoints(hosts).Order(), servers.Split(',').Order());
     }
 

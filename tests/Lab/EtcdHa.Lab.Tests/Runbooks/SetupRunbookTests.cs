@@ -22,7 +22,8 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
         runbook.RunToEnd();
         RequireCluster(Members, kept: "");
         RequireControlPlaneAccess();
-        Assert.All(Members, host => Assert.Contains("--initial-cluster-state=existing", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
+        Assert.All(
+            Members, host => Assert.Contains("--initial-cluster-state=existing", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
         Assert.Equal(["ca.key"], Directory.GetFiles(Workstation.Staging, "*.key", SearchOption.AllDirectories).Select(Path.GetFileName));
     }
 
@@ -30,7 +31,8 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
     public void Take_over_an_existing_cluster()
     {
         Assert.All(Members, host => host.Root("/usr/lib/etcdha-lab/era v1.32.13"));
-        KubeadmGuideCluster.Build(Members, KubeadmGuideCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", ("3.5.24-0", "3.5.30-0"), Workstation.Home + "/keys");
+        KubeadmGuideCluster.Build(
+            Members, KubeadmGuideCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", ("3.5.24-0", "3.5.30-0"), Workstation.Home + "/keys");
         Members[0].Ctl("ctl put kept original --command-timeout=30s");
         string keys = $"{Workstation.Home}/keys/infra0/pki";
         ControlPlane.Root($"mkdir -p {Pki}/etcd");
@@ -49,7 +51,9 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
         runbook.RunToEnd();
         RequireCluster(Members);
         RequireControlPlaneAccess();
-        Assert.True(Succeed($"Test-EtcdClusterHealth ./etcd.yaml -From ubuntu@{ControlPlane.Address} -Client ApiServer -Quiet").As<bool>().Single());
+        Assert.True(Succeed($"Test-EtcdClusterHealth ./etcd.yaml -From ubuntu@{ControlPlane.Address} -Client ApiServer -Quiet")
+            .As<bool>()
+            .Single());
         Assert.Equal(["ca.key"], Directory.GetFiles(Workstation.Staging, "*.key", SearchOption.AllDirectories).Select(Path.GetFileName));
         Assert.Equal(processes, Members.Select(host => host.Root("pgrep -x etcd")));
     }

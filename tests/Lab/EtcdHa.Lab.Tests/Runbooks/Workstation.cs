@@ -20,13 +20,15 @@ internal sealed class Workstation : IDisposable
         Directory.CreateDirectory(Home + "/.ssh");
         File.Copy(LabEnvironment.Key, Home + "/.ssh/id_ed25519");
         File.Copy(LabEnvironment.KnownHosts, KnownHosts);
-        Directory.CreateSymbolicLink(Directory.CreateDirectory(Home + "/.local/share/powershell/Modules").FullName + "/EtcdHa", BuiltModule.Root);
+        Directory.CreateSymbolicLink(
+            Directory.CreateDirectory(Home + "/.local/share/powershell/Modules").FullName + "/EtcdHa", BuiltModule.Root);
         Environment.SetEnvironmentVariable("HOME", Home);
         Session = new();
         Session.Run($"Set-Location '{Folder}'").RequireNoErrors();
     }
 
-    public string Home { get; } = "/tmp/" + RandomNumberGenerator.GetString("abcdefghijklmnopqrstuvwxyz", ShownHome.Length - "/tmp/".Length);
+    public string Home { get; } =
+        "/tmp/" + RandomNumberGenerator.GetString("abcdefghijklmnopqrstuvwxyz", ShownHome.Length - "/tmp/".Length);
 
     public string Folder => Home + "/prod";
 
@@ -38,7 +40,9 @@ internal sealed class Workstation : IDisposable
 
     public LabSession Session { get; }
 
-    /// <summary>The recorded outputs that differ from the real ones. They fail the test at its end, so that one run shows all of them.</summary>
+    /// <summary>
+    /// The recorded outputs that differ from the real ones. They fail the test at its end, so that one run shows all of them.
+    /// </summary>
     public List<string> StaleOutputs { get; } = [];
 
     public void Dispose()

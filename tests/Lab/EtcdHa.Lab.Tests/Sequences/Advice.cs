@@ -12,7 +12,9 @@ internal sealed class Advice(Workstation workstation)
     /// <summary>Whether Get-EtcdCluster reports Ok.</summary>
     public bool IsOk() => Query($"(Get-EtcdCluster ./etcd.yaml -Timeout 4 -BackupPath '{workstation.Backups}').State") is ["Ok"];
 
-    /// <summary>The actions of all findings of Get-EtcdCluster, in order. A finding without actions has one entry without a command.</summary>
+    /// <summary>
+    /// The actions of all findings of Get-EtcdCluster, in order. A finding without actions has one entry without a command.
+    /// </summary>
     public IReadOnlyList<AdvisedAction> Actions() =>
     [
         .. Query($$"""
@@ -44,7 +46,9 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
     /// <summary>Whether this is the manual task that must precede a restore if half of the hosts are gone.</summary>
     public bool AsksForNewHosts => Evidence.Contains(" / Set up new hosts for ", StringComparison.Ordinal);
 
-    /// <summary>Whether the condition holds after the faults have ended. All hosts are back then, except that of the second cluster.</summary>
+    /// <summary>
+    /// Whether the condition holds after the faults have ended. All hosts are back then, except that of the second cluster.
+    /// </summary>
     /// <remarks>A problem persists if the operator has waited for the cluster, and it has not become healthy.</remarks>
     public bool Holds(TopologyFile topology, Observation now, LabHost? gone, bool hasWaited, BackupRules backups)
     {

@@ -3,7 +3,9 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
-/// <summary>Rule g: the best backup in each place is never deleted, and encrypted copies stay encrypted. Other clusters share the folder.</summary>
+/// <summary>
+/// Rule g: the best backup in each place is never deleted, and encrypted copies stay encrypted. Other clusters share the folder.
+/// </summary>
 internal sealed class BackupRules(string folder, Clients clients)
 {
     // The revision of each snapshot that has been seen; 0 if the snapshot is from another cluster or from an empty bootstrap.
@@ -47,12 +49,14 @@ internal sealed class BackupRules(string folder, Clients clients)
             return;
         }
 
-        ViolationException.ThrowIf(BestInFolder < _bestInFolder, "g", $"the backup with revision {_bestInFolder} was deleted from the folder");
+        ViolationException.ThrowIf(
+            BestInFolder < _bestInFolder, "g", $"the backup with revision {_bestInFolder} was deleted from the folder");
         _bestInFolder = BestInFolder;
         foreach (HostFacts host in now.Hosts.Values.Where(host => host.IsReachable))
         {
             long best = host.Backups.Select(name => RevisionOf(host.Host, name)).DefaultIfEmpty().Max();
-            ViolationException.ThrowIf(best < BestOn(host.Host), "g", $"the backup with revision {BestOn(host.Host)} was deleted from {host.Host}");
+            ViolationException.ThrowIf(
+                best < BestOn(host.Host), "g", $"the backup with revision {BestOn(host.Host)} was deleted from {host.Host}");
             _bestOnHost[host.Host] = best;
             bool wasEncrypting = _encrypting.Remove(host.Host);
             ViolationException.ThrowIf(

@@ -3,7 +3,9 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
-/// <summary>One client for each host, which writes a new key three times a second. The second cluster has its own CA and rejects them.</summary>
+/// <summary>
+/// One client for each host, which writes a new key three times a second. The second cluster has its own CA and rejects them.
+/// </summary>
 internal sealed class Clients : IDisposable
 {
     public const string Prefix = "/sequence/";

@@ -50,6 +50,9 @@ internal sealed partial record CommandResult(IReadOnlyList<string> Lines, bool I
         return IsSuccess ? "ok" : "skipped";
     }
 
-    [GeneratedRegex(@"(?<!\n {6})(?<command>\$topology = [^\n]*-Refresh[^\n]*)|\n  - (?!If )[^\n]*\n {6}(?<command>[^<\n]+)(\n|$)", RegexOptions.None, 1000)]
+    [GeneratedRegex(
+        @"(?<!\n {6})(?<command>\$topology = [^\n]*-Refresh[^\n]*)|\n  - (?!If )[^\n]*\n {6}(?<command>[^<\n]+)(\n|$)",
+        RegexOptions.None,
+        1000)]
     private static partial Regex Recommendation();
 }

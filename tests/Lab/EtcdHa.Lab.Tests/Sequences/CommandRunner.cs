@@ -47,7 +47,8 @@ internal sealed partial class CommandRunner(
         return result;
     }
 
-    [GeneratedRegex(@"Restore-EtcdCluster .*(-FromMember '?(?<member>[\w.-]+)|-SnapshotPath '(?<snapshot>[^']+)')", RegexOptions.None, 1000)]
+    [GeneratedRegex(
+        @"Restore-EtcdCluster .*(-FromMember '?(?<member>[\w.-]+)|-SnapshotPath '(?<snapshot>[^']+)')", RegexOptions.None, 1000)]
     private static partial Regex RestoreSource();
 
     [GeneratedRegex(@"T \| Uninstall-EtcdCluster|-Rollback", RegexOptions.None, 1000)]
@@ -96,7 +97,9 @@ internal sealed partial class CommandRunner(
 
             // A drill's backup has the same keys as the original's, so the data alone would not show this mistake.
             ViolationException.ThrowIf(
-                isAdvised && File.Exists(snapshot) && !backups.IsOwn(snapshot), "g", $"the advice restored {snapshot}, which is not the cluster's");
+                isAdvised && File.Exists(snapshot) && !backups.IsOwn(snapshot),
+                "g",
+                $"the advice restored {snapshot}, which is not the cluster's");
             data.RestoreStarted(isAdvised ? Math.Max(chosen, best) : chosen, before);
             if (text.Contains("-SingleMember", StringComparison.Ordinal) && unreachable.Length > members / 2)
             {
@@ -156,10 +159,13 @@ internal sealed partial class CommandRunner(
         }
 
         ViolationException.ThrowIf(
-            !observer.Now.HasQuorum && !observer.ObserveUntil(CheckedObserver.TimeoutSeconds, now => now.HasQuorum), "c", $"the quorum is lost after {text}");
+            !observer.Now.HasQuorum && !observer.ObserveUntil(CheckedObserver.TimeoutSeconds, now => now.HasQuorum),
+            "c",
+            $"the quorum is lost after {text}");
         LabHost[]? outage = outages.Select(down => down.Where(host => !faults.HasFullDisk(host)).ToArray())
             .FirstOrDefault(down => IsQuorumDown(before.Voters, down) && IsQuorumDown(observer.Now.Voters, down));
-        ViolationException.ThrowIf(outage is not null, "c", $"{string.Join(", ", outage?.AsEnumerable() ?? [])} were down together during {text}");
+        ViolationException.ThrowIf(
+            outage is not null, "c", $"{string.Join(", ", outage?.AsEnumerable() ?? [])} were down together during {text}");
 
         static bool IsQuorumDown(LabHost[] voters, LabHost[] down) => voters.Except(down).Count() <= voters.Length / 2;
     }

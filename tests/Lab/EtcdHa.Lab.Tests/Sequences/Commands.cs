@@ -89,7 +89,9 @@ internal static class Commands
         new("rollback", 2, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -Rollback {c.RestoreOptions}",
             IsRestoredFromSnapshot),
 
-        new("rollback-to-best", 1, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Backups}' -Rollback {c.RestoreOptions}", IsRestored),
+        new(
+            "rollback-to-best", 1, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Backups}' -Rollback {c.RestoreOptions}",
+            IsRestored),
         new("restore-single", 1, 10, c => $"T | Restore-EtcdCluster -FromMember {c.Member.Name} -SingleMember {c.RestoreOptions}",
             (c, after) => IsHealthyVoter(after, c.Member.Name) && after.MemberList.Count == 1),
         new("restore-new-hosts", 1, 10, RestoreOnNewHosts, IsRestored),

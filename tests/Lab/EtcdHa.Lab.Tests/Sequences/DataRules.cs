@@ -24,7 +24,9 @@ internal sealed class DataRules(Clients clients)
     public void EmptyBootstrapIsPossible(Observation before)
         => _emptied ??= (before.Acknowledged[^1].ClusterId, before.Acknowledged.Count);
 
-    /// <summary>A fault has destroyed copies of the data. A member that keeps its manifest may rejoin, although it has forgotten its log.</summary>
+    /// <summary>
+    /// A fault has destroyed copies of the data. A member that keeps its manifest may rejoin, although it has forgotten its log.
+    /// </summary>
     public void CopiesDestroyed(IReadOnlyList<LabHost> hosts, bool mayRejoin, Observation before)
     {
         LabHost[] remaining = [.. before.Voters.Except(hosts).Where(host => before[host].HasData)];
@@ -48,7 +50,8 @@ internal sealed class DataRules(Clients clients)
     public void RestoreStarted(long revision, Observation before)
     {
         HashSet<ulong> oldClusters = [.. before.Acknowledged.Select(write => write.ClusterId)];
-        _givenUpByRestore.UnionWith(clients.Acknowledged.Where(write => write.Revision > revision && oldClusters.Contains(write.ClusterId)));
+        _givenUpByRestore.UnionWith(
+            clients.Acknowledged.Where(write => write.Revision > revision && oldClusters.Contains(write.ClusterId)));
     }
 
     public void Check(Observation now)
@@ -65,9 +68,12 @@ internal sealed class DataRules(Clients clients)
         foreach (HostFacts host in serving)
         {
             ServedData data = host.Data!;
-            Write[] lost = [.. now.Acknowledged.Where(write => data.Keys.GetValueOrDefault(write.Key) != write.Revision && IsRequired(write, data))];
-            ViolationException.ThrowIf(lost.Length > 0, "a", $"{host.Host} lacks {lost.Length} acknowledged writes, first {lost.FirstOrDefault()}");
-            ViolationException.ThrowIf(data.Revision < newest?.Revision, "b", $"{host.Host} serves revision {data.Revision} after {newest}");
+            Write[] lost =
+                [.. now.Acknowledged.Where(write => data.Keys.GetValueOrDefault(write.Key) != write.Revision && IsRequired(write, data))];
+            ViolationException.ThrowIf(
+                lost.Length > 0, "a", $"{host.Host} lacks {lost.Length} acknowledged writes, first {lost.FirstOrDefault()}");
+            ViolationException.ThrowIf(
+                data.Revision < newest?.Revision, "b", $"{host.Host} serves revision {data.Revision} after {newest}");
             ViolationException.ThrowIf(!AreEqual(serving[0].Data!, data), "b", $"{serving[0].Host} and {host.Host} serve different data");
             _held[host.Host] = newest?.Revision ?? 0;
         }
@@ -88,7 +94,8 @@ internal sealed class DataRules(Clients clients)
     private static bool AreEqual(ServedData a, ServedData b)
     {
         long common = Math.Min(a.Revision, b.Revision);
-        return a.ClusterId == b.ClusterId && a.Keys.Where(k => k.Value <= common).ToHashSet().SetEquals(b.Keys.Where(k => k.Value <= common));
+        return a.ClusterId == b.ClusterId
+            && a.Keys.Where(k => k.Value <= common).ToHashSet().SetEquals(b.Keys.Where(k => k.Value <= common));
     }
 
     private bool IsRequired(Write write, ServedData data)

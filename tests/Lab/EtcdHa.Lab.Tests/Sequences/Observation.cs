@@ -45,7 +45,8 @@ internal sealed record Observation(
         return MemberList.Select(ProblemOf).FirstOrDefault(problem => problem is not null);
     }
 
-    public override string ToString() => string.Join('\n', [$"members: {string.Join(", ", MemberList)}", .. Hosts.Values.Select(h => $"{h}")]);
+    public override string ToString()
+        => string.Join('\n', [$"members: {string.Join(", ", MemberList)}", .. Hosts.Values.Select(h => $"{h}")]);
 
     private string? ProblemOf(ListedMember member) => this[member.Host] switch
     {

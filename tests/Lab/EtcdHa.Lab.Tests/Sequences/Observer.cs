@@ -4,7 +4,9 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
-/// <summary>Observes the hosts with ssh and etcdctl. It uses none of the module's code, and takes its client certificates from the hosts.</summary>
+/// <summary>
+/// Observes the hosts with ssh and etcdctl. It uses none of the module's code, and takes its client certificates from the hosts.
+/// </summary>
 internal sealed class Observer(string folder, Clients clients, InjectedFaults faults, IReadOnlySet<string> caKeyLines)
 {
     private static readonly string Tools = Path.GetDirectoryName(Environment.GetEnvironmentVariable("ETCDHA_TEST_NEWEST_ETCD")) ?? "";
@@ -24,7 +26,8 @@ internal sealed class Observer(string folder, Clients clients, InjectedFaults fa
         Task<HostFacts>[] queries =
         [
             .. LabEnvironment.AllHosts().Where(host => host != faults.SecondCluster?.Host)
-                .Select(host => Task.Factory.StartNew(() => Inspect(host), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
+                .Select(
+                    host => Task.Factory.StartNew(() => Inspect(host), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
         ];
         HostFacts[] hosts = Task.WhenAll(queries).GetAwaiter().GetResult();
         IReadOnlyList<ListedMember>? members = hosts.Where(host => host.Data is not null)
@@ -85,9 +88,10 @@ internal sealed class Observer(string folder, Clients clients, InjectedFaults fa
         return new ServedData((ulong)header["cluster_id"]!, (long)header["revision"]!, keys);
     }
 
-    private ListedMember[]? ReadMembers(LabHost host) => Etcdctl(host, "member list")?["members"]!.AsArray().Select(entry => new ListedMember(
-        (ulong)entry!["ID"]!, (string?)entry["name"] ?? "", TopologyFile.HostAt(new Uri((string)entry["peerURLs"]![0]!).Host),
-        (bool?)entry["isLearner"] == true)).ToArray();
+    private ListedMember[]? ReadMembers(LabHost host)
+        => Etcdctl(host, "member list")?["members"]!.AsArray().Select(entry => new ListedMember(
+            (ulong)entry!["ID"]!, (string?)entry["name"] ?? "", TopologyFile.HostAt(new Uri((string)entry["peerURLs"]![0]!).Host),
+            (bool?)entry["isLearner"] == true)).ToArray();
 
     // The server certificate is not verified, so that the observer also sees the data of a member whose certificate has expired.
     private JsonNode? Etcdctl(LabHost host, string command)

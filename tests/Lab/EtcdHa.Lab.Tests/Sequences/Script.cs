@@ -46,5 +46,9 @@ internal sealed record Script(int Size, string Version, bool HasCaKeyHost, IRead
     }
 
     public override string ToString() => string.Join(
-        "; ", [$"cluster {Size} {Version} {(HasCaKeyHost ? "ca-key" : "no-ca-key")}{(FollowsGuide ? " guide" : "")}", .. Steps.Select(s => s.ToString())]);
+        "; ",
+        [
+            $"cluster {Size} {Version} {(HasCaKeyHost ? "ca-key" : "no-ca-key")}{(FollowsGuide ? " guide" : "")}",
+            .. Steps.Select(s => s.ToString()),
+        ]);
 }

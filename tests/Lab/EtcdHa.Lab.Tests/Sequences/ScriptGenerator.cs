@@ -81,7 +81,8 @@ internal static class ScriptGenerator
     // With initial-cluster-state=new, the wiped members start an empty cluster, and the backups go on.
     private static Gen<Step[]> DataIsLostWhileBackupsRun(int[] order, int[] majority) => Concat(
         Steps("schedule"),
-        Gen.Frequency((2, One(On(order, (1, "wipe")))), (1, Concat(One(On(order[^1..], (1, "cut"), (1, "stop"))), One(On(majority, (1, "wipe")))))),
+        Gen.Frequency(
+            (2, One(On(order, (1, "wipe")))), (1, Concat(One(On(order[^1..], (1, "cut"), (1, "stop"))), One(On(majority, (1, "wipe")))))),
         OneOrTwo(One(On([], (3, Step.Timer), (1, "backup"), (1, "download")))),
         Sometimes(50, Steps("prune")),
         Steps(Step.Recover));

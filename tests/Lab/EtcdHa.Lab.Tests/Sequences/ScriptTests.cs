@@ -15,13 +15,18 @@ public sealed partial class ScriptTests
         var seen = new Observation(new Dictionary<LabHost, HostFacts> { [host] = new(host) { IsReachable = true } }, [], []);
         var call = new Call(new("any"), 1, new([new("member", host)], null, false), seen, [host, host], "backups", "snapshot.db");
 
-        Assert.Empty(HostChangingCommands.Names().Except(Commands.All.SelectMany(c => Cmdlet().Matches(c.Text(call) ?? "")).Select(m => m.Value)));
+        Assert.Empty(
+            HostChangingCommands.Names().Except(Commands.All.SelectMany(c => Cmdlet().Matches(c.Text(call) ?? "")).Select(m => m.Value)));
     }
 
     [Fact]
     public void The_generator_uses_every_step_and_no_other()
     {
-        string[] all = [.. Commands.All.Select(c => c.Name), .. InjectedFaults.Names, Step.Advice, Step.Again, Step.Follow, Step.Timer, Step.EndFaults, Step.Recover];
+        string[] all =
+        [
+            .. Commands.All.Select(c => c.Name), .. InjectedFaults.Names, Step.Advice, Step.Again,
+            Step.Follow, Step.Timer, Step.EndFaults, Step.Recover,
+        ];
 
         Assert.Equal(all.Order(), Generate(1, steps: 5000).Steps.Select(step => step.Name).Distinct().Order());
     }

@@ -139,7 +139,8 @@ internal sealed partial class SequenceRun : IDisposable
     // The leader comes first, as in a real schedule. Without its record in etcd, the followers take backups too.
     private string RunTimers()
     {
-        LabHost[] hosts = [.. _faults.UsableHosts.Where(host => Now[host].HasBackupTimer).OrderByDescending(host => Now[host].Status?.IsLeader)];
+        LabHost[] hosts =
+            [.. _faults.UsableHosts.Where(host => Now[host].HasBackupTimer).OrderByDescending(host => Now[host].Status?.IsLeader)];
         foreach (LabHost host in hosts)
         {
             host.Root("systemctl start etcdha-backup || :", timeoutSec: 120);
@@ -163,7 +164,9 @@ internal sealed partial class SequenceRun : IDisposable
         static bool IsSettled(Observation now)
         {
             HostFacts[] able = [.. now.Voters.Select(host => now[host]).Where(host => host.HasData && host.Manifest.Length > 0)];
-            return able.Length > now.Voters.Length / 2 ? able.All(host => host.Data is not null) : able.All(host => host.Status is not null);
+            return able.Length > now.Voters.Length / 2
+                ? able.All(host => host.Data is not null)
+                : able.All(host => host.Status is not null);
         }
     }
 
@@ -193,7 +196,8 @@ internal sealed partial class SequenceRun : IDisposable
                 continue;
             }
 
-            ViolationException.ThrowIf(followed.Count == MaxAdvisedCommands, "f", $"after {string.Join(", ", followed)}, there is still {next}");
+            ViolationException.ThrowIf(
+                followed.Count == MaxAdvisedCommands, "f", $"after {string.Join(", ", followed)}, there is still {next}");
             if (next.AsksForNewHosts)
             {
                 followed.Add(ReplaceLostHost());
@@ -263,7 +267,8 @@ internal sealed partial class SequenceRun : IDisposable
     {
         if (Now.Problem(_workstation.Topology) is { } problem && _advice.IsOk())
         {
-            ViolationException.ThrowIf(_observer.Observe().Problem(_workstation.Topology) == problem, "e", $"the status is Ok, but {problem}");
+            ViolationException.ThrowIf(
+                _observer.Observe().Problem(_workstation.Topology) == problem, "e", $"the status is Ok, but {problem}");
         }
     }
 }

@@ -80,7 +80,8 @@ internal sealed partial class Workstation : IDisposable
     }
 
     /// <summary>Runs a command from an earlier version of the folder. If the command records a change there, that version becomes the
-    /// current one, as when a colleague commits it. A version with an outdated CA never does, because the team would lose its CA key.</summary>
+    /// current one, as when a colleague commits it. A version with an outdated CA never does, because the team would lose its CA
+    /// key.</summary>
     public CommandResult WithStaleFiles(int age, Func<CommandResult> run)
     {
         if (age == 0 || _versions.Count == 1)

@@ -19,7 +19,8 @@ public sealed class StagingRemovalTests(LabCluster cluster) : LabTest(cluster)
             removed);
         Assert.Equal(13, removed.Length);
         Assert.DoesNotContain(
-            Directory.EnumerateFiles(copy, "*", SearchOption.AllDirectories), f => File.ReadAllText(f).Contains("PRIVATE KEY", StringComparison.Ordinal));
+            Directory.EnumerateFiles(copy, "*", SearchOption.AllDirectories),
+            f => File.ReadAllText(f).Contains("PRIVATE KEY", StringComparison.Ordinal));
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdMemberFiles -StagingPath $copy -Quiet"));
     }
 }

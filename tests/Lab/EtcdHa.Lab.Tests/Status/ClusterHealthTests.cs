@@ -49,7 +49,8 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void Etcdctl_on_a_host_agrees_about_the_health_of_every_endpoint()
     {
-        IReadOnlyList<JsonElement> theirs = Etcdctl.Json(Hosts[0], Cluster.Topology, $"https://{Hosts[0].Address}:2379", "endpoint health --cluster");
+        IReadOnlyList<JsonElement> theirs =
+            Etcdctl.Json(Hosts[0], Cluster.Topology, $"https://{Hosts[0].Address}:2379", "endpoint health --cluster");
         IReadOnlyList<EtcdEndpointHealth> ours = Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging");
 
         Assert.Equal(
@@ -61,7 +62,8 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
     public void Etcdctl_on_a_host_agrees_about_the_status_of_every_endpoint()
     {
         IReadOnlyList<EtcdEndpointHealth> ours = Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging");
-        IReadOnlyList<JsonElement> theirs = Etcdctl.Json(Hosts[0], Cluster.Topology, $"https://{Hosts[0].Address}:2379", "endpoint status --cluster");
+        IReadOnlyList<JsonElement> theirs =
+            Etcdctl.Json(Hosts[0], Cluster.Topology, $"https://{Hosts[0].Address}:2379", "endpoint status --cluster");
 
         Assert.Equal(ours.Count, theirs.Count);
         Assert.All(theirs, their =>
@@ -80,7 +82,8 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Quiet_returns_true_for_a_healthy_cluster() => Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
+    public void Quiet_returns_true_for_a_healthy_cluster()
+        => Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
 
     [LabFact]
     public void ThroughSsh_reports_healthy_members_when_the_client_port_is_blocked_from_the_workstation()
@@ -88,7 +91,8 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
 
         Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -CommandTimeout 1"));
-        IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh");
+        IReadOnlyList<EtcdEndpointHealth> rows =
+            Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh");
         Assert.Equal(3, rows.Count);
         Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
         Assert.Equal(Cluster.Built.Health.Select(r => r.MemberId).Order(), rows.Select(r => r.MemberId).Order());

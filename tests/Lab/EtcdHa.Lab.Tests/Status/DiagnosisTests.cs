@@ -21,10 +21,17 @@ public sealed class DiagnosisTests(OwnClusters clusters)
         Assert.Matches(EtcdsError, finding.Evidence);
         Assert.All(folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), member => Assert.Null(member.Role));
         Assert.All(
-            ["Move-EtcdLeader", "Backup-EtcdCluster ./backups", "Restart-EtcdMember -Member infra1", "Optimize-EtcdDatabase", "Add-EtcdMember infra3=10.0.0.9"],
+            [
+                "Move-EtcdLeader",
+                "Backup-EtcdCluster ./backups",
+                "Restart-EtcdMember -Member infra1",
+                "Optimize-EtcdDatabase",
+                "Add-EtcdMember infra3=10.0.0.9",
+            ],
             command => Assert.Matches(EtcdsError, $"{folder.Run($"T | {command}").Errors[0]}"));
 
-        foreach (string advised in finding.Actions[0].Description.Split('\'').Where(text => text.StartsWith("etcdctl user", StringComparison.Ordinal)))
+        foreach (string advised in finding.Actions[0].Description.Split('\'')
+            .Where(text => text.StartsWith("etcdctl user", StringComparison.Ordinal)))
         {
             RunEtcdctl(folder, "--user root:secret" + advised["etcdctl".Length..]);
         }
@@ -105,7 +112,8 @@ public sealed class DiagnosisTests(OwnClusters clusters)
         Assert.DoesNotContain(Status(folder).Findings, f => f.Id == EtcdFindingId.HostLocked);
     }
 
-    private static EtcdClusterStatus Status(OperatorFolder folder) => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+    private static EtcdClusterStatus Status(OperatorFolder folder)
+        => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
 
     private static void RunEtcdctl(OperatorFolder folder, string command)
     {

@@ -15,7 +15,8 @@ public sealed class HostFaultTests(OwnClusters clusters)
     [LabTheory]
     [InlineData($"rm {Pki}/peer.key", CertificateInvalid, "Update-EtcdCertificate")]
     [InlineData($"sed -i s/--data-dir=/--data-dri=/ {MemberData.Manifest}", MemberDown, "Install-EtcdCluster")]
-    public void The_first_advised_command_repairs_a_common_fault(string fault, EtcdFindingId id, string cmdlet) => Repair(fault, id, cmdlet);
+    public void The_first_advised_command_repairs_a_common_fault(string fault, EtcdFindingId id, string cmdlet)
+        => Repair(fault, id, cmdlet);
 
     [LabTheory]
     [InlineData($"rm {Pki}/peer.key; {Crash}", CertificateInvalid, "Update-EtcdCertificate")]
@@ -80,7 +81,8 @@ public sealed class HostFaultTests(OwnClusters clusters)
         Assert.Matches("etcd's log: (panic|fatal error): ", Status(folder).Findings.First(f => f.Member == Host.Name).Evidence);
     }
 
-    private static EtcdClusterStatus Status(OperatorFolder folder) => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+    private static EtcdClusterStatus Status(OperatorFolder folder)
+        => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
 
     private static EtcdClusterStatus StatusWith(OperatorFolder folder, EtcdFindingId id)
     {

@@ -21,10 +21,12 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(Cluster.Topology.InitialClusterToken, Row(page, "topology", "Initial cluster token")[1][0]);
         foreach (LabHost host in Hosts)
         {
-            JsonElement etcd = Etcdctl.Json(host, Cluster.Topology, $"https://{host.Address}:2379", "endpoint status")[0].GetProperty("Status");
+            JsonElement etcd =
+                Etcdctl.Json(host, Cluster.Topology, $"https://{host.Address}:2379", "endpoint status")[0].GetProperty("Status");
             JsonElement header = etcd.GetProperty("header");
             string[][] ids = Row(page, "identities", host.Name);
-            Assert.Equal([Hex(header.GetProperty("member_id")), "at bootstrap", Hex(header.GetProperty("cluster_id"))], ids[2..].Select(c => c[0]));
+            Assert.Equal(
+                [Hex(header.GetProperty("member_id")), "at bootstrap", Hex(header.GetProperty("cluster_id"))], ids[2..].Select(c => c[0]));
             Assert.Equal(Row(page, "topology", "Cluster ID at bootstrap")[1][0], ids[4][0]);
 
             string[][] health = Row(page, "health", host.Name);
@@ -40,7 +42,9 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
             string[][][] files = Files(page, host.Name);
             Assert.Equal(host.Name == "infra0" ? 17 : 16, files.Length);
             string paths = string.Join(' ', files.Select(f => $"'{f[0][0]}'"));
-            string[] there = host.Root($"for p in {paths}; do echo $(stat -c '%n %U:%G 0%a' \"$p\") $([ -d \"$p\" ] || sha256sum < \"$p\" | cut -c1-64); done").Split('\n');
+            string[] there = host.Root(
+                $"for p in {paths}; do echo $(stat -c '%n %U:%G 0%a' \"$p\") $([ -d \"$p\" ] || sha256sum < \"$p\" | cut -c1-64); done")
+                .Split('\n');
             Assert.Equal(there, files.Select(f => string.Join(' ', f[..4].Select(cell => cell[0])).TrimEnd('–', ' ')));
         }
     }
@@ -96,7 +100,8 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(3, steps.Count(step => step[2][1] == Manifest && step[3][0] == "content differs"));
         Assert.Equal("✓ Healthy", Tiles(page)[0]);
         Assert.All(Hosts, host => Assert.Contains(Files(page, host.Name), f => f[0][0] == Manifest && f[4][0] == "✗ invalid"));
-        Assert.Contains(status.Findings, f => f.Id == EtcdFindingId.ChangesPending && f.Actions.Any(a => a.Cmdlet == "Install-EtcdCluster"));
+        Assert.Contains(
+            status.Findings, f => f.Id == EtcdFindingId.ChangesPending && f.Actions.Any(a => a.Cmdlet == "Install-EtcdCluster"));
         Assert.Equal(before, Hosts.Select(h => h.Fingerprint()));
         Assert.Equal(staging, WorkstationFiles.Fingerprint(Cluster.Staging));
     }
@@ -104,7 +109,8 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public void A_frozen_member_and_an_unreachable_host_are_reported_with_the_healthy_members()
     {
-        using IDisposable frozen = Hosts[1].Inject("systemctl kill -s STOP kubelet; kill -STOP $(pidof etcd)", "kill -CONT $(pidof etcd); systemctl kill -s CONT kubelet");
+        using IDisposable frozen = Hosts[1].Inject(
+            "systemctl kill -s STOP kubelet; kill -STOP $(pidof etcd)", "kill -CONT $(pidof etcd); systemctl kill -s CONT kubelet");
         EtcdMember unknown = Cluster.Topology.Members[2] with { SshTarget = new EtcdSshTarget($"nobody@{Hosts[2].Address}") };
         Session.Set("broken", Cluster.Topology with { Members = [.. Cluster.Topology.Members.Take(2), unknown] });
 

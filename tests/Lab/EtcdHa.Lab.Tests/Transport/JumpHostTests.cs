@@ -15,7 +15,12 @@ public sealed class JumpHostTests : LabTest
         EtcdSshTarget hop = new(Hosts[0].Address, null, "ubuntu");
         Session.Set("behind", topology with
         {
-            Members = [topology.Members[0], .. topology.Members.Skip(1).Select(m => m with { SshTarget = new EtcdSshTarget(m.Address, null, null) { JumpHost = [hop] } })],
+            Members =
+            [
+                topology.Members[0],
+                .. topology.Members.Skip(1)
+                    .Select(m => m with { SshTarget = new EtcdSshTarget(m.Address, null, null) { JumpHost = [hop] } }),
+            ],
         });
         Session.Set("near", topology.WithShortConnectTimeout(Hosts[1], Hosts[2]));
         Session.Set("hop", hop.ToString());
@@ -27,7 +32,9 @@ public sealed class JumpHostTests : LabTest
     {
         int before = Logins();
 
-        ScriptResult result = Run("$behind | Copy-EtcdMemberFiles -StagingPath $staging -Confirm:$false -Verbose | Test-EtcdMemberFiles -StagingPath $staging -Quiet").RequireNoErrors();
+        ScriptResult result = Run(
+            "$behind | Copy-EtcdMemberFiles -StagingPath $staging -Confirm:$false -Verbose "
+            + "| Test-EtcdMemberFiles -StagingPath $staging -Quiet").RequireNoErrors();
 
         Assert.Equal([true], result.As<bool>());
 
@@ -40,7 +47,8 @@ public sealed class JumpHostTests : LabTest
     {
         foreach (string path in (string[])["-ThroughSsh", "-From $hop"])
         {
-            IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>($"$behind | Test-EtcdClusterHealth -StagingPath $staging {path} -CommandTimeout 20");
+            IReadOnlyList<EtcdEndpointHealth> rows =
+                Run<EtcdEndpointHealth>($"$behind | Test-EtcdClusterHealth -StagingPath $staging {path} -CommandTimeout 20");
 
             Assert.Equal(Hosts.Select(h => h.Name), rows.Select(r => r.Member!.Name));
             Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
@@ -57,13 +65,17 @@ public sealed class JumpHostTests : LabTest
             """).RequireNoErrors();
 
         Assert.Contains(result.As<EtcdSshHostKey>(), key => key is { Type: "ssh-ed25519", Status: EtcdSshHostKeyStatus.Known });
-        Assert.Contains(result.Verbose, text => text.Contains($" ubuntu@{Hosts[1].Address} ", StringComparison.Ordinal) && text.EndsWith($" ubuntu@{Hosts[0].Address}", StringComparison.Ordinal));
+        Assert.Contains(
+            result.Verbose,
+            text => text.Contains($" ubuntu@{Hosts[1].Address} ", StringComparison.Ordinal)
+                && text.EndsWith($" ubuntu@{Hosts[0].Address}", StringComparison.Ordinal));
     }
 
     [LabFact]
     public void Without_the_jump_host_the_members_are_unreachable()
     {
-        string[] failed = [.. Run("$near | Test-EtcdMemberFiles -StagingPath $staging").Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0])];
+        string[] failed =
+            [.. Run("$near | Test-EtcdMemberFiles -StagingPath $staging").Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0])];
 
         Assert.Equal(["SshConnectTimeout", "SshConnectTimeout"], failed);
     }
@@ -75,5 +87,6 @@ public sealed class JumpHostTests : LabTest
     }
 
     private int Logins() => int.Parse(
-        Hosts[0].WithNewLogins.Root("journalctl --no-pager -q -u ssh -o cat | grep -c 'Accepted publickey'"), System.Globalization.CultureInfo.InvariantCulture);
+        Hosts[0].WithNewLogins.Root("journalctl --no-pager -q -u ssh -o cat | grep -c 'Accepted publickey'"),
+        System.Globalization.CultureInfo.InvariantCulture);
 }

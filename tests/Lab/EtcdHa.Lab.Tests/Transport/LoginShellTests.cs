@@ -52,7 +52,8 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
             rm {{File}}.crt {{File}}.key
             """, "cat /run/lab-bashrc > /home/ubuntu/.bashrc; touch -r /run/lab-bashrc /home/ubuntu/.bashrc; rm /run/lab-bashrc"))
         {
-            Assert.Single(Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging"), f => f.Status != EtcdChange.Unchanged);
+            Assert.Single(
+                Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging"), f => f.Status != EtcdChange.Unchanged);
             Assert.Equal("644 root:root\n600 root:root", Host.Root($"stat -c '%a %U:%G' {File}.crt {File}.key"));
             RequireWorks();
         }
@@ -61,9 +62,15 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     private void RequireWorks()
     {
         Assert.All(Run<EtcdKubeletService>("$topology | Install-EtcdKubeletService"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
-        Assert.All(Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
-        Assert.All(Run<EtcdFileCheck>("$topology | Test-EtcdMemberFiles -StagingPath $staging"), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
-        Assert.All(Run<EtcdStaticPod>("$topology | Install-EtcdStaticPod -StagingPath $staging"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
+        Assert.All(
+            Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging"),
+            r => Assert.Equal(EtcdChange.Unchanged, r.Status));
+        Assert.All(
+            Run<EtcdFileCheck>("$topology | Test-EtcdMemberFiles -StagingPath $staging"),
+            r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
+        Assert.All(
+            Run<EtcdStaticPod>("$topology | Install-EtcdStaticPod -StagingPath $staging"),
+            r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -ThroughSsh"));
     }
 }

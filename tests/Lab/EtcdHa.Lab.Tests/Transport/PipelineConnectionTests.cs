@@ -21,9 +21,14 @@ public sealed class PipelineConnectionTests(LabCluster cluster) : LabTest(cluste
 
         // Counting the logins is itself a login.
         Assert.All(Hosts.Zip(before), host => Assert.Equal(2, Logins(host.First) - host.Second));
-        Assert.All(Hosts, host => Assert.Equal("1", host.Root("for i in 1 2 3 4 5; do n=$(ss -Htn state established '( sport = :22 )' | wc -l); [ \"$n\" = 1 ] && break; sleep 1; done; echo \"$n\"")));
+        Assert.All(Hosts, host => Assert.Equal(
+            "1",
+            host.Root(
+                "for i in 1 2 3 4 5; do n=$(ss -Htn state established '( sport = :22 )' | wc -l); "
+                + "[ \"$n\" = 1 ] && break; sleep 1; done; echo \"$n\"")));
     }
 
     private static int Logins(LabHost host) =>
-        int.Parse(host.WithNewLogins.Root("journalctl -q -o cat | grep -c '^Accepted publickey for ubuntu '"), CultureInfo.InvariantCulture);
+        int.Parse(
+            host.WithNewLogins.Root("journalctl -q -o cat | grep -c '^Accepted publickey for ubuntu '"), CultureInfo.InvariantCulture);
 }

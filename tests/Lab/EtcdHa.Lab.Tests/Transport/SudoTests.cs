@@ -20,7 +20,8 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
         Assert.All(Run<EtcdKubeletService>("$other | Install-EtcdKubeletService"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal(3, Run<EtcdMemberFiles>("$other | Copy-EtcdMemberFiles -StagingPath $staging").Count);
         Assert.All(Run<EtcdFileCheck>(Check), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
-        Assert.All(Run<EtcdStaticPod>("$other | Install-EtcdStaticPod -StagingPath $staging"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
+        Assert.All(
+            Run<EtcdStaticPod>("$other | Install-EtcdStaticPod -StagingPath $staging"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal("operator:operator", Host.Root("stat -c %U:%G /home/operator/kubeadmcfg.yaml; rm /home/operator/kubeadmcfg.yaml"));
 
         // While all this ran, no process of the host showed the password, and no log has it.
@@ -28,7 +29,8 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
         Assert.Contains("sudo -k -S", seen, StringComparison.Ordinal);
         IEnumerable<string> secrets = Secrets.OfPassword(LabEnvironment.OperatorPassword);
         Secrets.RequireAbsent("a process", seen, secrets);
-        Secrets.RequireAbsent("a log", Host.Root("journalctl --no-pager -q -o cat; cat /var/log/auth.log /var/log/sudo* 2>/dev/null || :"), secrets);
+        Secrets.RequireAbsent(
+            "a log", Host.Root("journalctl --no-pager -q -o cat; cat /var/log/auth.log /var/log/sudo* 2>/dev/null || :"), secrets);
     }
 
     [LabTheory]
@@ -44,7 +46,9 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     {
         using IDisposable fault = Inject(sudoers);
         Use(LabEnvironment.OperatorPassword);
-        Assert.All(Run<EtcdFileCheck>($"{Check} -Member {Host.Name}").Where(c => !c.Path.EndsWith("kubeadmcfg.yaml", StringComparison.Ordinal)), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
+        Assert.All(
+            Run<EtcdFileCheck>($"{Check} -Member {Host.Name}").Where(c => !c.Path.EndsWith("kubeadmcfg.yaml", StringComparison.Ordinal)),
+            r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
     }
 
     [LabTheory]
@@ -65,10 +69,12 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
             Session.Set("other", Cluster.Topology);
         }
 
-        Assert.Contains(Run<EtcdMemberFiles>($"$other | Copy-EtcdMemberFiles -StagingPath $staging -Member {Host.Name}"), f => f.Changed > 0);
+        Assert.Contains(
+            Run<EtcdMemberFiles>($"$other | Copy-EtcdMemberFiles -StagingPath $staging -Member {Host.Name}"), f => f.Changed > 0);
         DirectoryInfo none = Directory.CreateTempSubdirectory("etcdha-lab-");
         Session.Set("none", none.FullName);
-        Assert.Equal(3, Run<EtcdQuorum>("($other | Get-EtcdCluster -StagingPath $none -ThroughSsh -Timeout 30).Quorum").Single().Members.Count);
+        Assert.Equal(
+            3, Run<EtcdQuorum>("($other | Get-EtcdCluster -StagingPath $none -ThroughSsh -Timeout 30).Quorum").Single().Members.Count);
         none.Delete(recursive: true);
 
         string recorded = Host.Root("find /var/log/sudo-io -type f -exec zcat -f {} +");
@@ -118,7 +124,8 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     public void Fault06_An_account_that_PAM_rejects_is_an_error_and_nothing_is_changed()
     {
         using IDisposable fault = Host.Inject(
-            "cp /etc/pam.d/sudo /run/lab-pam-sudo; sed -i '1i account [success=ignore default=die] pam_succeed_if.so quiet user != operator' /etc/pam.d/sudo",
+            "cp /etc/pam.d/sudo /run/lab-pam-sudo; "
+                + "sed -i '1i account [success=ignore default=die] pam_succeed_if.so quiet user != operator' /etc/pam.d/sudo",
             "cp /run/lab-pam-sudo /etc/pam.d/sudo");
         RequireRefused(LabEnvironment.OperatorPassword, "SudoAccountRejected");
     }
@@ -142,6 +149,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     }
 
     private IDisposable Inject(string sudoers, bool isOnlyRule = false) => Host.Inject(
-        $"printf '%s\\n' '{sudoers}' > {Sudoers}; chmod 0440 {Sudoers}; {(isOnlyRule ? "sed -i 's/^operator/#operator/' /etc/sudoers.d/etcdha-lab; " : "")}visudo -cq",
+        $"printf '%s\\n' '{sudoers}' > {Sudoers}; chmod 0440 {Sudoers}; "
+            + $"{(isOnlyRule ? "sed -i 's/^operator/#operator/' /etc/sudoers.d/etcdha-lab; " : "")}visudo -cq",
         $"rm -f {Sudoers}; sed -i 's/^#operator/operator/' /etc/sudoers.d/etcdha-lab");
 }

@@ -22,7 +22,10 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         // The numbers are the members that remain, the voters and the quorum.
         Assert.Matches($@"^\D*{one.Member.Name}\D+2\D+3\D+2$", one.QuorumEffect);
         Assert.Equal(2, hosts.Count(h => h.Root("pgrep -x etcd || true").Length > 0));
-        Assert.Equal([true], _session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
+        Assert.Equal(
+            [true],
+            _session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum | ForEach-Object HasQuorum")
+                .RequireNoErrors().As<bool>());
         ScriptResult refused = _session.Run("$topology | Uninstall-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false");
         Assert.StartsWith("RemovalBreaksQuorum,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Matches(@"infra2\D+1\D+3\D+2\b", refused.Errors[0].ToString());
@@ -52,7 +55,8 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         // Put the old data back on one host. The new cluster has the same addresses and another token.
         hosts[1].Root("mv /var/lib/etcd.*/member /var/lib/etcd/member");
         _session.Set("staging", staging + "-new");
-        _session.Set("topology", _session.Get<EtcdTopology>("topology").Single() with { InitialClusterToken = null, IsTokenGenerated = true });
+        _session.Set(
+            "topology", _session.Get<EtcdTopology>("topology").Single() with { InitialClusterToken = null, IsTokenGenerated = true });
         _session.Run("""
             $files = $topology | Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath $staging | New-EtcdCertificateSet | Copy-EtcdMemberFiles
             """).RequireNoErrors();
@@ -68,10 +72,18 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
 
         // Install-EtcdCluster, with its preflight, also refuses the data until it may move it aside.
         Assert.StartsWith(
-            "DataDirectoryStale,", Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        EtcdOperation run = Assert.Single(_session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -StaleData MoveAside").RequireNoErrors().As<EtcdOperation>());
+            "DataDirectoryStale,",
+            Assert.Single(
+                _session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").Errors).FullyQualifiedErrorId,
+            StringComparison.Ordinal);
+        EtcdOperation run = Assert.Single(
+            _session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -StaleData MoveAside")
+                .RequireNoErrors().As<EtcdOperation>());
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
-        Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 120").RequireNoErrors().As<bool>());
+        Assert.Equal(
+            [true],
+            _session
+                .Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 120").RequireNoErrors().As<bool>());
 
         // The uninstallation left one renamed directory on each host. That of infra1 was moved back, and has been renamed again.
         Assert.All(hosts, host => Assert.Equal("1", host.Root("ls -d /var/lib/etcd.*/member | wc -l")));
@@ -84,7 +96,8 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         IReadOnlyList<LabHost> hosts = Build(out _);
         Removals("Uninstall-EtcdMember -Member infra2");
         const string Install = "$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -HealthTimeout 15";
-        Assert.StartsWith("MemberDataMissing,", Assert.Single(_session.Run(Install).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "MemberDataMissing,", Assert.Single(_session.Run(Install).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
 
         hosts[2].Root("cp -a /var/lib/etcd.*/member /var/lib/etcd/; head -c 65536 /dev/zero > /var/lib/etcd/member/snap/db");
         ScriptResult installed = _session.Run(Install);
@@ -101,7 +114,9 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
             mv /var/lib/etcd.* /var/lib/etcd
             mv /root/etcd.yaml /etc/kubernetes/manifests/
             """);
-        Assert.Equal([true], _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 60").RequireNoErrors().As<bool>());
+        Assert.Equal(
+            [true],
+            _session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -Wait -Timeout 60").RequireNoErrors().As<bool>());
     }
 
     // Both operators see a healthy cluster before they confirm, so the quorum must be checked again under the lock.
@@ -119,7 +134,8 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         Assert.Single(both.SelectMany(r => r.Errors));
         return Assert.Single(both.SelectMany(r => r.As<EtcdMemberRemoval>()));
 
-        static string Removal(string member) => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -Timeout 20";
+        static string Removal(string member)
+            => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -Timeout 20";
     }
 
     private IReadOnlyList<LabHost> Build(out string staging)

@@ -97,7 +97,8 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         Assert.Equal(("3.5.30-0", "v1.33.13"), (upgrade.Topology.ImageTag, upgrade.Topology.KubernetesVersion));
         Assert.Equal(2, upgrade.Phases.Count(phase => phase.Id.StartsWith("update-members/", StringComparison.Ordinal)));
         Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Versions(session));
-        Assert.All(hosts, host => Assert.Contains("/readyz", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal));
+        Assert.All(
+            hosts, host => Assert.Contains("/readyz", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal));
 
         Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
@@ -154,7 +155,9 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         if (isThere)
         {
             const string Pki = "/etc/kubernetes/pki/etcd";
-            hosts[0].Root($"curl -sf --cacert {Pki}/ca.crt --cert {Pki}/healthcheck-client.crt --key {Pki}/healthcheck-client.key -XPUT -d value=x https://{hosts[0].Address}:2379/v2/keys/old");
+            hosts[0].Root(
+                $"curl -sf --cacert {Pki}/ca.crt --cert {Pki}/healthcheck-client.crt --key {Pki}/healthcheck-client.key -XPUT "
+                + $"-d value=x https://{hosts[0].Address}:2379/v2/keys/old");
             session.Set("topology", topology with { ExtraArgs = [] });
             session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", ScriptTimeout).RequireNoErrors();
         }
@@ -169,9 +172,11 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         using IDisposable second = hosts[1].Inject(tag, "podman untag " + string.Join(' ', tags));
         using IDisposable third = hosts[2].Inject(tag, "podman untag " + string.Join(' ', tags));
 
-        ScriptResult result = session.Run("$topology | Update-EtcdCluster -EtcdVersion 3.6.14 -StagingPath $staging -Confirm:$false", ScriptTimeout);
+        ScriptResult result =
+            session.Run("$topology | Update-EtcdCluster -EtcdVersion 3.6.14 -StagingPath $staging -Confirm:$false", ScriptTimeout);
         string[] errors = [.. result.ErrorIds];
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', result.Errors) + '\n' + string.Join('\n', result.Warnings) + '\n' + observer.Seen());
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            string.Join('\n', result.Errors) + '\n' + string.Join('\n', result.Warnings) + '\n' + observer.Seen());
         Assert.Equal(isThere ? "EtcdV2StoreInUse" : "UpgradeSkipsVersion", errors[0]);
         Assert.Equal("UpgradePaused", errors[^1]);
         Assert.Equal(Enumerable.Repeat(isThere ? "3.5.16" : "3.5.30", 3), Versions(session));
@@ -181,7 +186,9 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     }
 
     private static ScriptResult WhatIf(LabSession session, string version)
-        => session.Run($"$topology | Update-EtcdCluster -EtcdVersion {version} -StagingPath $staging -WhatIf -InformationVariable checks", ScriptTimeout);
+        => session.Run(
+            $"$topology | Update-EtcdCluster -EtcdVersion {version} -StagingPath $staging -WhatIf -InformationVariable checks",
+            ScriptTimeout);
 
     // Returns what -WhatIf shows for one check of the upgrade to 3.6.14.
     private static string Check(LabSession session, string name)
@@ -192,15 +199,18 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     }
 
     private static string[] Versions(LabSession session)
-        => [.. session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging").RequireNoErrors().As<EtcdEndpointHealth>().Select(r => r.Version!).Order()];
+        => [.. session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging").RequireNoErrors()
+            .As<EtcdEndpointHealth>().Select(r => r.Version!).Order()];
 
     private static string Refusal(LabSession session, string command)
-        => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).Errors[0].FullyQualifiedErrorId.Split(',')[0];
+        => session.Run($"$topology | {command} -StagingPath $staging -Confirm:$false", ScriptTimeout).Errors[0]
+            .FullyQualifiedErrorId.Split(',')[0];
 
     // Runs the command, and continues with the topology of its result.
     private static IReadOnlyList<EtcdOperation> Update(LabSession session, string command)
     {
-        ScriptResult result = session.Run($"$run = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $run.Topology; $run", ScriptTimeout);
+        ScriptResult result = session.Run(
+            $"$run = $topology | {command} -StagingPath $staging -Confirm:$false; $topology = $run.Topology; $run", ScriptTimeout);
         return [.. result.RequireNoErrors().As<EtcdOperation>()];
     }
 

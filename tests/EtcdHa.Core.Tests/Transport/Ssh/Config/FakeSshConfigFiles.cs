@@ -7,7 +7,8 @@ internal sealed class FakeSshConfigFiles : Dictionary<string, string>, ISshConfi
 {
     public string? Read(string path, bool isUsers) => GetValueOrDefault(path);
 
-    public IReadOnlyList<string> Glob(string pattern) => [.. Keys.Where(path => SshPattern.Matches(pattern, path)).Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Glob(string pattern)
+        => [.. Keys.Where(path => SshPattern.Matches(pattern, path)).Order(StringComparer.Ordinal)];
 
     private string? GetValueOrDefault(string path) => TryGetValue(path, out string? text) ? text : null;
 }

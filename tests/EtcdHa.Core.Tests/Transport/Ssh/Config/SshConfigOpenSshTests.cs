@@ -28,7 +28,9 @@ public sealed class SshConfigOpenSshTests : IDisposable
     [InlineData("StrictHostKeyChecking off\nConnectTimeout 7")]
     [InlineData("StrictHostKeyChecking ask\nConnectTimeout 1h1\nProxyJump none\nProxyCommand nc %h")]
     [InlineData("StrictHostKeyChecking no\nConnectTimeout none")]
-    [InlineData("CertificateFile ~/a-cert.pub\nCertificateFile \"/b c\"\nHost alias\nCertificateFile ~/a-cert.pub\nIdentitiesOnly true\nServerAliveInterval 1m")]
+    [InlineData(
+        "CertificateFile ~/a-cert.pub\nCertificateFile \"/b c\"\nHost alias\nCertificateFile ~/a-cert.pub\n"
+        + "IdentitiesOnly true\nServerAliveInterval 1m")]
     [InlineData("IdentityAgent ~/agent-%r-%h\nIdentityAgent none\nHostKeyAlias Foo\nGlobalKnownHostsFile /g1 /g2\nServerAliveInterval 30")]
     [InlineData("IdentityAgent ${HOME}/agent\nIdentitiesOnly no\nIdentitiesOnly yes\nUserKnownHostsFile ${HOME}/%h ~/x")]
     [InlineData("IdentityAgent $SOME_AGENT\nCertificateFile none")]
@@ -37,7 +39,9 @@ public sealed class SshConfigOpenSshTests : IDisposable
     [InlineData("Include inc-*\nHost other\nInclude inc-1\nHost alias\nPort 9\nUser last")]
     [InlineData("User a\\\"b#c\nHostName \"a\"lias")]
     [InlineData("Match final host 10.0.0.9\n Port 7\nMatch host 10.0.0.9\n Port 8\nHost alias\n HostName 10.0.0.9")]
-    [InlineData("Match final\n User late\n IdentityFile /late\nMatch canonical\n Port 9\nHost alias\n User first\n IdentityFile /first\n IdentityFile /late")]
+    [InlineData(
+        "Match final\n User late\n IdentityFile /late\nMatch canonical\n Port 9\nHost alias\n User first\n"
+        + " IdentityFile /first\n IdentityFile /late")]
     [InlineData("HostKeyAlias Foo\nUserKnownHostsFile /a/%k /b/%L/%l/%n/%i\nIdentityAgent /run/%C")]
     [InlineData("UserKnownHostsFile /a/%k\nKnownHostsCommand /bin/keys %H")]
     [InlineData("# comment\n\n   \t\nPort 3   \nUser 'single quoted' # comment")]
@@ -66,13 +70,20 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.SkipUnless(File.Exists(Program), Program + " is not installed");
         string[] lines =
         [
-            "Host alias", "Host other", "Host *", "Host al* !alias", "Match all", "Match host alias", "Match user root", "Match !originalhost alias",
-            "Port 22", "Port 2022", "Port x", "User a", "User \"b c\"", "HostName 10.0.0.1", "HostName %h.example.com", "HostKeyAlias One", "HostKeyAlias two",
-            "IdentityFile ~/one", "IdentityFile /two", "IdentityFile none", "CertificateFile /c1", "CertificateFile ~/c2", "CertificateFile none", "IdentitiesOnly yes", "IdentitiesOnly no",
-            "IdentityAgent none", "IdentityAgent /agent", "IdentityAgent ~/%r", "IdentityAgent $AGENT", "IdentityAgent $NOT/VALID", "IdentityAgent SSH_AUTH_SOCK",
-            "ProxyJump none", "ProxyJump a", "ProxyJump u@a:2022,b", "ProxyJump [fd00::1]:22", "ProxyJump a,,b", "ProxyJump a:0", "ProxyJump ssh://u@h:5/", "ProxyJump a b", "ProxyJump @a",
-            "ProxyCommand nc %h %p", "ProxyCommand none", "ConnectTimeout 5", "ConnectTimeout 1m", "ServerAliveInterval 10", "ServerAliveInterval 1h", "ServerAliveInterval x",
-            "StrictHostKeyChecking yes", "StrictHostKeyChecking accept-new", "UserKnownHostsFile /k1 ~/k2", "GlobalKnownHostsFile /g", "Compression yes", "# comment", "",
+            "Host alias", "Host other", "Host *", "Host al* !alias", "Match all", "Match host alias",
+            "Match user root", "Match !originalhost alias",
+            "Port 22", "Port 2022", "Port x", "User a", "User \"b c\"", "HostName 10.0.0.1", "HostName %h.example.com",
+            "HostKeyAlias One", "HostKeyAlias two",
+            "IdentityFile ~/one", "IdentityFile /two", "IdentityFile none", "CertificateFile /c1", "CertificateFile ~/c2",
+            "CertificateFile none", "IdentitiesOnly yes", "IdentitiesOnly no",
+            "IdentityAgent none", "IdentityAgent /agent", "IdentityAgent ~/%r", "IdentityAgent $AGENT", "IdentityAgent $NOT/VALID",
+            "IdentityAgent SSH_AUTH_SOCK",
+            "ProxyJump none", "ProxyJump a", "ProxyJump u@a:2022,b", "ProxyJump [fd00::1]:22", "ProxyJump a,,b", "ProxyJump a:0",
+            "ProxyJump ssh://u@h:5/", "ProxyJump a b", "ProxyJump @a",
+            "ProxyCommand nc %h %p", "ProxyCommand none", "ConnectTimeout 5", "ConnectTimeout 1m", "ServerAliveInterval 10",
+            "ServerAliveInterval 1h", "ServerAliveInterval x",
+            "StrictHostKeyChecking yes", "StrictHostKeyChecking accept-new", "UserKnownHostsFile /k1 ~/k2", "GlobalKnownHostsFile /g",
+            "Compression yes", "# comment", "",
         ];
         string path = Path.Combine(_folder.FullName, "config");
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
@@ -124,13 +135,23 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.Equal(expected["port"].Single(), config.First("Port")?.Text ?? "22");
         // With several hops, ssh prints all but the last one as they were written.
         string jump = expected["proxyjump"].SingleOrDefault() ?? "";
-        Assert.Equal(jump.Contains("://", StringComparison.Ordinal) ? string.Join(',', SshConfigJump.Parse(jump)!.Select(Shown)) : jump, string.Join(',', Hops(config).Select(Shown)));
+        Assert.Equal(
+            jump.Contains("://", StringComparison.Ordinal) ? string.Join(',', SshConfigJump.Parse(jump)!.Select(Shown)) : jump,
+            string.Join(',', Hops(config).Select(Shown)));
         Assert.Equal(
             expected["stricthostkeychecking"].Single(),
-            config.First("StrictHostKeyChecking")?.Text switch { null or "ask" => "ask", "yes" => "true", "no" or "off" => "false", var other => other });
+            config.First("StrictHostKeyChecking")?.Text switch
+            {
+                null or "ask" => "ask",
+                "yes" => "true",
+                "no" or "off" => "false",
+                var other => other,
+            });
         Assert.Equal(
             expected["connecttimeout"].Single(),
-            config.First("ConnectTimeout") is { IsNone: false } time ? SshConfigKeyword.Time(time.Text)!.Value.TotalSeconds.ToString(System.Globalization.CultureInfo.InvariantCulture) : "none");
+            config.First("ConnectTimeout") is { IsNone: false } time
+                ? SshConfigKeyword.Time(time.Text)!.Value.TotalSeconds.ToString(System.Globalization.CultureInfo.InvariantCulture)
+                : "none");
         Assert.Equal(
             expected["userknownhostsfile"].Single(),
             config.First("UserKnownHostsFile") is { } known
@@ -146,7 +167,9 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.Equal(
             expected["identityagent"].SingleOrDefault(),
             config.First("IdentityAgent") is { } agent
-                ? agent.Text.StartsWith('$') && !agent.Text.StartsWith("${", StringComparison.Ordinal) ? agent.Text : config.ExpandPath(agent.Text, agent, config.First("User")?.Text ?? Environment.UserName, 22)
+                ? agent.Text.StartsWith('$') && !agent.Text.StartsWith("${", StringComparison.Ordinal)
+                    ? agent.Text
+                    : config.ExpandPath(agent.Text, agent, config.First("User")?.Text ?? Environment.UserName, 22)
                 : null);
         Assert.Equal(expected["hostkeyalias"].SingleOrDefault(), config.First("HostKeyAlias")?.Text.ToLowerInvariant());
         Assert.Equal(
@@ -193,7 +216,8 @@ public sealed class SshConfigOpenSshTests : IDisposable
         File.WriteAllText(path, text);
 
         Assert.DoesNotContain("hostname alias", TestSshd.Run(Program, "-G", "-F", path, "alias"), StringComparison.Ordinal);
-        Assert.Throws<EtcdSshConfigException>(() => SshConfigReader.Read(path, null, new SshConfigQuery("alias", null, "me", "/home/me"), new SshConfigFiles()));
+        Assert.Throws<EtcdSshConfigException>(
+            () => SshConfigReader.Read(path, null, new SshConfigQuery("alias", null, "me", "/home/me"), new SshConfigFiles()));
     }
 
     [Fact]
@@ -224,9 +248,13 @@ public sealed class SshConfigOpenSshTests : IDisposable
         File.WriteAllText(path, "User me");
         TestSshd.Run("/bin/chmod", "660", path);
 
-        Assert.Equal("SshConfigWritableByOthers", Assert.Throws<EtcdSshConfigException>(() => new SshConfigFiles().Read(path, isUsers: true)).ErrorId);
+        Assert.Equal(
+            "SshConfigWritableByOthers",
+            Assert.Throws<EtcdSshConfigException>(() => new SshConfigFiles().Read(path, isUsers: true)).ErrorId);
         Assert.Equal("User me", new SshConfigFiles().Read(path, isUsers: false));
-        Assert.Equal("SshConfigUnreadable", Assert.Throws<EtcdSshConfigException>(() => new SshConfigFiles().Read(_folder.FullName, isUsers: false)).ErrorId);
+        Assert.Equal(
+            "SshConfigUnreadable",
+            Assert.Throws<EtcdSshConfigException>(() => new SshConfigFiles().Read(_folder.FullName, isUsers: false)).ErrorId);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

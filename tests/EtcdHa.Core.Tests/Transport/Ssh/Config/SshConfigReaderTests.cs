@@ -61,7 +61,8 @@ public sealed class SshConfigReaderTests
     [InlineData("host alias localnetwork 10.0.0.0/8", "localnetwork")]
     public void A_setting_that_depends_on_an_unsupported_Match_criterion_is_refused(string criteria, string name)
     {
-        EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Read($"User me\nMatch {criteria}\n User ignored\n SendEnv LANG\n Port 2222"));
+        EtcdSshConfigException error =
+            Assert.Throws<EtcdSshConfigException>(() => Read($"User me\nMatch {criteria}\n User ignored\n SendEnv LANG\n Port 2222"));
 
         Assert.Equal("SshConfigMatchUnsupported", error.ErrorId);
         Wording.Mentions(error.Message, $"{Main}:2 ", $"'{name}'");
@@ -92,14 +93,17 @@ public sealed class SshConfigReaderTests
 
     [Fact]
     public void Unused_keywords_are_reported_where_they_apply() =>
-        Wording.Approve(Read("SendEnv LANG\nHost other\n Compression yes\nHost *\n Invented 1").Notices.Select(notice => notice.Replace(Main, "<config>", StringComparison.Ordinal)));
+        Wording.Approve(Read("SendEnv LANG\nHost other\n Compression yes\nHost *\n Invented 1")
+            .Notices.Select(notice => notice.Replace(Main, "<config>", StringComparison.Ordinal)));
 
     [Fact]
     public void Random_text_causes_only_configuration_exceptions()
     {
         Gen<string> word = Gen.Elements(
-            "Host", "Match", "Include", "User", "Port", "HostName", "IdentityFile", "ConnectTimeout", "all", "host", "exec", "!", "*", "alias", "config", "conf.d/*",
-            " ", "\t", "=", "\"", "'", "\\", "#", "\n", "\r\n", "\0", "%h", "%", "${X}", "~", "~/", "22", "1m", "none", "\ud800", "é", ",", "[", "]");
+            "Host", "Match", "Include", "User", "Port", "HostName", "IdentityFile", "ConnectTimeout", "all", "host", "exec", "!", "*",
+            "alias", "config", "conf.d/*",
+            " ", "\t", "=", "\"", "'", "\\", "#", "\n", "\r\n", "\0", "%h", "%", "${X}", "~", "~/",
+            "22", "1m", "none", "\ud800", "é", ",", "[", "]");
         Prop.ForAll(word.ListOf().Select(words => string.Concat(words)).ToArbitrary(), text =>
         {
             try

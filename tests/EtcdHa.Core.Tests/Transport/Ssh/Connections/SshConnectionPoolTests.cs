@@ -183,7 +183,10 @@ public sealed class SshConnectionPoolTests
         Assert.All(_connector.Opened, connection => Assert.True(connection.IsDisposed));
     }
 
-    public static TheoryData<string> Differences() => [.. typeof(ResolvedSshTarget).GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.CanWrite).Select(p => p.Name)];
+    public static TheoryData<string> Differences() =>
+    [
+        .. typeof(ResolvedSshTarget).GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.CanWrite).Select(p => p.Name),
+    ];
 
     // A new property of ResolvedSshTarget fails this test until it is handled here and in SshTargetComparer.
     [Theory]
@@ -224,7 +227,8 @@ public sealed class SshConnectionPoolTests
     [Fact]
     public void Targets_with_equal_settings_in_separate_lists_are_equal()
     {
-        ResolvedSshTarget again = Target with { HostName = "10.0.0.6", IdentityFiles = [.. Target.IdentityFiles], KnownHostsFiles = [.. Target.KnownHostsFiles] };
+        ResolvedSshTarget again =
+            Target with { HostName = "10.0.0.6", IdentityFiles = [.. Target.IdentityFiles], KnownHostsFiles = [.. Target.KnownHostsFiles] };
         Assert.True(SshTargetComparer.Instance.Equals(Target, again));
         Assert.Equal(SshTargetComparer.Instance.GetHashCode(Target), SshTargetComparer.Instance.GetHashCode(again));
     }

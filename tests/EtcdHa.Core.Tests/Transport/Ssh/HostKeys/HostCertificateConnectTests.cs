@@ -21,7 +21,8 @@ public sealed class HostCertificateConnectTests
     [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca", "SshHostCertificateInvalid", "2021-01-01")]
     [InlineData("-h -n 127.0.0.1 -V 20990101:20991231", "@cert-authority * %ca", "SshHostCertificateInvalid", "2099-01-01")]
     [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca\n%h %key", "Trusted", null)]
-    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca\n%h %other", "SshHostKeyChanged", " has the type ssh-ed25519")]
+    [InlineData(
+        "-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca\n%h %other", "SshHostKeyChanged", " has the type ssh-ed25519")]
     [InlineData("-h -n etcd-0", "@cert-authority * %ca", "SshHostCertificateInvalid", "the certificate is for etcd-0, not for 127.0.0.1")]
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %other", "SshHostCertificateInvalid", "does not trust the CA")]
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %other\n%h %key", "Trusted", null)]
@@ -31,7 +32,8 @@ public sealed class HostCertificateConnectTests
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %ca\n@revoked * %key", "SshHostKeyRevoked", "known:2")]
     [InlineData("-h -n 127.0.0.1", "%h %key", "Trusted", null)]
     [InlineData("-h -n 127.0.0.1", "other %key", "SshHostKeyUnknown", "ssh-ed25519")]
-    public async Task A_host_certificate_gets_the_same_verdict_as_from_OpenSSH(string arguments, string known, string verdict, string? message)
+    public async Task A_host_certificate_gets_the_same_verdict_as_from_OpenSSH(
+        string arguments, string known, string verdict, string? message)
     {
         await using TestSshd sshd = await StartAsync(arguments);
         string path = KnownHosts(sshd, known);
@@ -40,7 +42,15 @@ public sealed class HostCertificateConnectTests
         string ours = await VerdictAsync(target, message);
 
         Assert.Equal(verdict, ours);
-        Assert.Equal(verdict switch { "SshHostCertificateInvalid" or "SshHostKeyUnknown" => "Unknown", "SshHostKeyChanged" => "Changed", "SshHostKeyRevoked" => "Revoked", _ => verdict }, sshd.Judge(path, "-o", "HostKeyAlgorithms=ssh-ed25519-cert-v01@openssh.com,ssh-ed25519"));
+        Assert.Equal(
+            verdict switch
+            {
+                "SshHostCertificateInvalid" or "SshHostKeyUnknown" => "Unknown",
+                "SshHostKeyChanged" => "Changed",
+                "SshHostKeyRevoked" => "Revoked",
+                _ => verdict,
+            },
+            sshd.Judge(path, "-o", "HostKeyAlgorithms=ssh-ed25519-cert-v01@openssh.com,ssh-ed25519"));
     }
 
     [Theory]
@@ -50,7 +60,8 @@ public sealed class HostCertificateConnectTests
     {
         await using TestSshd sshd = await StartAsync("-h -n 127.0.0.1", key);
 
-        Assert.Equal("Trusted", await VerdictAsync(sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority * %ca")] }, null));
+        Assert.Equal(
+            "Trusted", await VerdictAsync(sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority * %ca")] }, null));
     }
 
     [Fact]
@@ -84,7 +95,8 @@ public sealed class HostCertificateConnectTests
         await using TestSshd sshd = await StartAsync("-h -n etcd-0");
         string pin = TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("host_ed25519.pub")).Split(' ')[1];
 
-        Assert.Equal("Trusted", await VerdictAsync(sshd.Target() with { HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = pin }, null));
+        Assert.Equal(
+            "Trusted", await VerdictAsync(sshd.Target() with { HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = pin }, null));
     }
 
     // The certificate expires by the system clock, and must last until a slow machine has logged in.
@@ -111,8 +123,12 @@ public sealed class HostCertificateConnectTests
         await using TestSshd sshd = await TestSshd.StartAsync();
         sshd.CreateKey("ca", "ed25519");
 
-        Assert.Equal("Trusted", await VerdictAsync(sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority * %ca\n%h %key")] }, null));
-        Assert.Equal("SshHostKeyUnknown", await VerdictAsync(sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority * %ca")] }, null));
+        Assert.Equal(
+            "Trusted",
+            await VerdictAsync(sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority * %ca\n%h %key")] }, null));
+        Assert.Equal(
+            "SshHostKeyUnknown",
+            await VerdictAsync(sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority * %ca")] }, null));
     }
 
     private static Task<TestSshd> StartAsync(string arguments, string key = "host_ed25519", params string[] options) =>

@@ -24,7 +24,9 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
     {
         TestSshd sshd = fixture.Sshd;
         string ca = sshd.CreateKey("ca-for-" + key, caType);
-        string path = sshd.Certify(key, Path.GetFileName(ca), "-h", "-n", "etcd-0,*.example.com", "-z", "77", "-V", "20260101000000Z:20270101000000Z", "-O", "critical:odd=1", "-O", "extension:more");
+        string path = sshd.Certify(
+            key, Path.GetFileName(ca), "-h", "-n", "etcd-0,*.example.com", "-z", "77", "-V", "20260101000000Z:20270101000000Z",
+            "-O", "critical:odd=1", "-O", "extension:more");
 
         SshCertificate certificate = Read(path);
 
@@ -32,7 +34,8 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         string Field(string name) => Regex.Match(shown, name + ": (.*)").Groups[1].Value;
         Assert.Contains(certificate.Type + " host certificate", shown, StringComparison.Ordinal);
         Assert.Contains(certificate.Key.Fingerprint, Field("Public key"), StringComparison.Ordinal);
-        Assert.Contains($"{certificate.Ca.Fingerprint} (using {certificate.SignatureAlgorithm})", Field("Signing CA"), StringComparison.Ordinal);
+        Assert.Contains(
+            $"{certificate.Ca.Fingerprint} (using {certificate.SignatureAlgorithm})", Field("Signing CA"), StringComparison.Ordinal);
         Assert.Equal($"\"{certificate.KeyId}\"", Field("Key ID"));
         Assert.Equal(certificate.Serial.ToString(CultureInfo.InvariantCulture), Field("Serial"));
         Assert.Equal(["etcd-0", "*.example.com"], certificate.Principals);
@@ -50,7 +53,8 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         Assert.All(Enumerable.Range(0, blob.Length), length => Assert.Null(SshCertificate.FromBlob(blob.AsSpan(0, length))));
         Assert.Null(SshCertificate.FromBlob([.. blob, 0]));
         Assert.Null(SshCertificate.FromBlob(new byte[(1 << 18) + 1]));
-        Gen<(int At, byte Value)[]> changes = Gen.Choose(0, blob.Length - 1).SelectMany(at => Gen.Elements<byte>(0, 1, 2, 0x7f, 0x80, 0xff).Select(value => (at, value))).ArrayOf();
+        Gen<(int At, byte Value)[]> changes = Gen.Choose(0, blob.Length - 1)
+            .SelectMany(at => Gen.Elements<byte>(0, 1, 2, 0x7f, 0x80, 0xff).Select(value => (at, value))).ArrayOf();
         Prop.ForAll(changes.ToArbitrary(), edits =>
         {
             byte[] changed = [.. blob];
@@ -87,7 +91,8 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
     {
         TestSshd sshd = fixture.Sshd;
         SshCertificate certificate = Read(sshd.Certify("host_ed25519", "ca", arguments.Split(' ')));
-        string text = known.Replace("%ca", sshd.PublicKey("ca"), StringComparison.Ordinal).Replace("%key", sshd.PublicKey("host_ed25519"), StringComparison.Ordinal);
+        string text = known.Replace("%ca", sshd.PublicKey("ca"), StringComparison.Ordinal)
+            .Replace("%key", sshd.PublicKey("host_ed25519"), StringComparison.Ordinal);
         ResolvedSshTarget target = sshd.Target() with { HostName = "Etcd-0", Port = 2222 };
         HostCertificateCheck check = new(target, new KnownHosts([KnownHostsFile.Parse("known_hosts", text)]), new Clock());
 
@@ -109,7 +114,10 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         TestSshd sshd = fixture.Sshd;
         sshd.CreateKey("rsa-ca", "rsa");
         SshCertificate certificate = Read(sshd.Certify("host_ed25519", "rsa-ca", "-h", "-n", "127.0.0.1", "-t", "ssh-rsa"));
-        HostCertificateCheck check = new(sshd.Target(), new KnownHosts([KnownHostsFile.Parse("known_hosts", "@cert-authority * " + sshd.PublicKey("rsa-ca"))]), new Clock());
+        HostCertificateCheck check = new(
+            sshd.Target(),
+            new KnownHosts([KnownHostsFile.Parse("known_hosts", "@cert-authority * " + sshd.PublicKey("rsa-ca"))]),
+            new Clock());
 
         check.IsAcceptable(certificate);
 
@@ -139,7 +147,10 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         resigned[^1] ^= 1;
         Assert.False(algorithm(resigned).VerifySignature(exchange, signature));
         Assert.Equal("SshHostKeyUnreadable", Assert.Throws<EtcdSshHostKeyException>(() => algorithm(blob[..^1])).ErrorId);
-        Assert.Equal("SshHostKeyUnreadable", Assert.Throws<EtcdSshHostKeyException>(() => connection.HostKeyAlgorithms["ecdsa-sha2-nistp256-cert-v01@openssh.com"](blob)).ErrorId);
+        Assert.Equal(
+            "SshHostKeyUnreadable",
+            Assert.Throws<EtcdSshHostKeyException>(
+                () => connection.HostKeyAlgorithms["ecdsa-sha2-nistp256-cert-v01@openssh.com"](blob)).ErrorId);
     }
 
     private static byte[] Blob(string path) => Convert.FromBase64String(File.ReadAllText(path).Split(' ')[1]);

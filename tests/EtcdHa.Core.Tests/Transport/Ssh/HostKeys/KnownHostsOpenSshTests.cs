@@ -15,7 +15,10 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
     private const string Keygen = "/usr/bin/ssh-keygen";
 
     private static readonly string[] Names =
-        ["etcd-0", "etcd-1", "etcd-", "10.0.0.6", "10.0.0.66", "[10.0.0.6]:2222", "good.example.com", "bad.example.com", "fd00::6", "[fd00::6]:2222", "axbxc", "abc", "acb"];
+    [
+        "etcd-0", "etcd-1", "etcd-", "10.0.0.6", "10.0.0.66", "[10.0.0.6]:2222", "good.example.com", "bad.example.com", "fd00::6",
+        "[fd00::6]:2222", "axbxc", "abc", "acb",
+    ];
 
     // %h is the host under test, %k its Ed25519 key, %b the key's base64; %w another Ed25519 key, %e and %r its ECDSA and RSA keys.
     [Theory]
@@ -64,12 +67,16 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
             .Replace("%k", key, StringComparison.Ordinal)
             .Replace("%b", key.Split(' ')[1], StringComparison.Ordinal)
             .Replace("%w", sshd.PublicKey("user"), StringComparison.Ordinal)
-            .Replace("%c", string.Join(' ', File.ReadAllText(sshd.Certify("host_ed25519", "ca", "-h", "-n", "other")).Split(' ')[..2]), StringComparison.Ordinal)
+            .Replace(
+                "%c",
+                string.Join(' ', File.ReadAllText(sshd.Certify("host_ed25519", "ca", "-h", "-n", "other")).Split(' ')[..2]),
+                StringComparison.Ordinal)
             .Replace("%e", sshd.PublicKey("host_ecdsa"), StringComparison.Ordinal)
             .Replace("%r", sshd.PublicKey("host_rsa").Split(' ')[1], StringComparison.Ordinal));
         ResolvedSshTarget target = sshd.Target() with { KnownHostsFiles = [path] };
 
-        HostKeyStatus ours = KnownHostsStore.Load(target).Check(target.KnownHostsName, SshHostKey.FromText(key.Split(' ')[0], key.Split(' ')[1])!).Status;
+        HostKeyStatus ours =
+            KnownHostsStore.Load(target).Check(target.KnownHostsName, SshHostKey.FromText(key.Split(' ')[0], key.Split(' ')[1])!).Status;
 
         Assert.Equal(sshd.Judge(path, "-o", "HostKeyAlgorithms=ssh-ed25519"), ours.ToString());
     }
@@ -85,10 +92,12 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
         {
             File.WriteAllText(path, text, Encoding.Latin1);
             string found = TestSshd.Run(Keygen, "-l", "-F", name, "-f", path);
-            int[] theirs = [.. Regex.Matches(found, @"found: line (\d+)").Select(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))];
+            int[] theirs = [.. Regex.Matches(found, @"found: line (\d+)")
+                .Select(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))];
             int[] ours = [.. KnownHostsFile.Parse(path, text).Entries.Where(entry => entry.Matches(name)).Select(entry => entry.Line)];
             lines += theirs.Length;
-            return theirs.SequenceEqual(ours).Label($"{name}: ssh-keygen finds {string.Join(',', theirs)}, we {string.Join(',', ours)} in\n{text}");
+            return theirs.SequenceEqual(ours)
+                .Label($"{name}: ssh-keygen finds {string.Join(',', theirs)}, we {string.Join(',', ours)} in\n{text}");
         }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(Tier.Cases(400)).WithReplay(20260817UL, 4711UL));
 
         // Make sure that the generator produces enough matching lines.
@@ -97,7 +106,8 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
 
     [Soak]
     [Fact]
-    public void Many_generated_files_are_read_as_ssh_keygen_reads_them() => Generated_files_are_read_line_by_line_as_ssh_keygen_reads_them();
+    public void Many_generated_files_are_read_as_ssh_keygen_reads_them()
+        => Generated_files_are_read_line_by_line_as_ssh_keygen_reads_them();
 
     private static string[] Hashed(TestSshd sshd, string key)
     {
@@ -111,14 +121,21 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
     {
         Gen<string> marker = Gen.Frequency(
             (12, Gen.Constant("")),
-            (3, Gen.Elements("@revoked ", "@cert-authority ", "@revoked\t", "@cert-authority   ", "@odd ", "@", "@revoked @revoked ", "@revokedx ", "#", "# ", " ", "\t")));
+            (3,
+                Gen.Elements(
+                    "@revoked ", "@cert-authority ", "@revoked\t", "@cert-authority   ", "@odd ", "@",
+                    "@revoked @revoked ", "@revokedx ", "#", "# ", " ", "\t")));
         Gen<string> pattern = Gen.Elements(
-            "etcd-0", "ETCD-0", "etcd-?", "*", "!etcd-0", "!*", "10.0.0.?", "10.0.0.6", "[10.0.0.6]:2222", "[10.0.0.6]:*", "*.example.com", "!bad.example.com",
-            "fd00::6", "[fd00::6]:2222", "a*b*c", "", "!", "!!etcd-0", "\"etcd-0\"", "etcd-0\u00e9", "*\u00e9*", new string('*', 1022), new string('*', 1023), new string('a', 3000) + "*");
+            "etcd-0", "ETCD-0", "etcd-?", "*", "!etcd-0", "!*", "10.0.0.?", "10.0.0.6", "[10.0.0.6]:2222",
+            "[10.0.0.6]:*", "*.example.com", "!bad.example.com",
+            "fd00::6", "[fd00::6]:2222", "a*b*c", "", "!", "!!etcd-0", "\"etcd-0\"", "etcd-0\u00e9", "*\u00e9*", new string('*', 1022),
+            new string('*', 1023), new string('a', 3000) + "*");
         Gen<string> host = Gen.Frequency(
             (5, pattern.NonEmptyListOf().Select(list => string.Join(',', list.Take(4)))),
             (3, Gen.Elements(hashed)),
-            (1, Gen.Elements([.. hashed.Select(text => text[..^1]), "|1|AAAA|AAAA", "|1|", "|", "|2|x|y", hashed[0] + "=", hashed[0] + ",etcd-0"])));
+            (1,
+                Gen.Elements(
+                    [.. hashed.Select(text => text[..^1]), "|1|AAAA|AAAA", "|1|", "|", "|2|x|y", hashed[0] + "=", hashed[0] + ",etcd-0"])));
         Gen<string> separator = Gen.Frequency((9, Gen.Constant(" ")), (3, Gen.Elements("\t", "  ", " \t", "", "\r", "\u000b")));
         Gen<string> key = Gen.Elements(keys).SelectMany(text => Gen.Frequency((9, Gen.Constant(text)), (4, Gen.Elements(Damaged(text)))));
         Gen<string> rest = Gen.Elements("", " comment", " a b c", "\r", "\t", " #", "=", "\0 etcd-0", "\u00e9");
@@ -139,9 +156,12 @@ public sealed class KnownHostsOpenSshTests(SshdFixture fixture) : IClassFixture<
         string base64 = key.Split(' ')[1];
         return
         [
-            $"{type}\t{base64}", $"{type} {base64[..^4]}", $"{type} {base64[..^1]}", $"{type} {base64}AAAA", $"{type} {base64[..20]}\r{base64[20..]}", $"{type} {base64[..20]}\u000b{base64[20..]}",
-            $"{type} {base64[..20]} {base64[20..]}", $"{type} {base64[..20]}-{base64[20..]}", $"{type} {base64}=", $"ssh-rsa {base64}", $"ssh-ed25519 {base64}", $"rsa-sha2-512 {base64}",
-            $"ecdsa-sha2-nistp384 {base64}", $"ssh-foo {base64}", $"{type.ToUpperInvariant()} {base64}", type, base64, $"{type} #{base64}", "", "1024 35 1234567", $"{type}  AAAA", $"{type} AAAAC3NzaC1lZDI1NTE5AAAAAA==",
+            $"{type}\t{base64}", $"{type} {base64[..^4]}", $"{type} {base64[..^1]}", $"{type} {base64}AAAA",
+            $"{type} {base64[..20]}\r{base64[20..]}", $"{type} {base64[..20]}\u000b{base64[20..]}",
+            $"{type} {base64[..20]} {base64[20..]}", $"{type} {base64[..20]}-{base64[20..]}", $"{type} {base64}=", $"ssh-rsa {base64}",
+            $"ssh-ed25519 {base64}", $"rsa-sha2-512 {base64}",
+            $"ecdsa-sha2-nistp384 {base64}", $"ssh-foo {base64}", $"{type.ToUpperInvariant()} {base64}", type, base64, $"{type} #{base64}",
+            "", "1024 35 1234567", $"{type}  AAAA", $"{type} AAAAC3NzaC1lZDI1NTE5AAAAAA==",
         ];
     }
 }

@@ -19,7 +19,8 @@ public sealed class KnownHostsStoreTests : IDisposable
     {
         await File.WriteAllTextAsync(Known, $"first {HostKey}", TestContext.Current.CancellationToken);
 
-        HostKeyVerdict[] verdicts = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => Task.Run(() => KnownHostsStore.Append(Known, KnownHostsName.Of("Host-" + (i / 2), 2222), HostKey))));
+        HostKeyVerdict[] verdicts = await Task.WhenAll(Enumerable.Range(0, 20)
+            .Select(i => Task.Run(() => KnownHostsStore.Append(Known, KnownHostsName.Of("Host-" + (i / 2), 2222), HostKey))));
 
         string text = await File.ReadAllTextAsync(Known, TestContext.Current.CancellationToken);
         string[] lines = text.Split('\n');
@@ -89,8 +90,14 @@ public sealed class KnownHostsStoreTests : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the paths are Linux's");
 
-        Assert.Equal("SshKnownHostsUnwritable", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Append("/proc/version", KnownHostsName.Of("etcd-0", 22), HostKey)).ErrorId);
-        Assert.Equal("SshKnownHostsUnwritable", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Append(_folder.FullName, KnownHostsName.Of("etcd-0", 22), HostKey)).ErrorId);
+        Assert.Equal(
+            "SshKnownHostsUnwritable",
+            Assert.Throws<EtcdSshHostKeyException>(
+                () => KnownHostsStore.Append("/proc/version", KnownHostsName.Of("etcd-0", 22), HostKey)).ErrorId);
+        Assert.Equal(
+            "SshKnownHostsUnwritable",
+            Assert.Throws<EtcdSshHostKeyException>(
+                () => KnownHostsStore.Append(_folder.FullName, KnownHostsName.Of("etcd-0", 22), HostKey)).ErrorId);
         Assert.Equal(HostKeyStatus.Trusted, KnownHostsStore.Append("/dev/null", KnownHostsName.Of("etcd-0", 22), HostKey).Status);
         Assert.Equal(HostKeyStatus.Trusted, KnownHostsStore.Append("/dev/null", KnownHostsName.Of("etcd-0", 22), Wrong).Status);
     }
@@ -109,7 +116,9 @@ public sealed class KnownHostsStoreTests : IDisposable
         Assert.Equal("SshKnownHostsUnreadable", error.ErrorId);
         Wording.Mentions(error.Message, "16 MiB");
         Assert.SkipUnless(OperatingSystem.IsLinux(), "/dev/zero is Unix's");
-        Assert.Equal("SshKnownHostsUnreadable", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target with { KnownHostsFiles = ["/dev/zero"] })).ErrorId);
+        Assert.Equal(
+            "SshKnownHostsUnreadable",
+            Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target with { KnownHostsFiles = ["/dev/zero"] })).ErrorId);
     }
 
     [Fact]
@@ -120,14 +129,19 @@ public sealed class KnownHostsStoreTests : IDisposable
         Assert.Equal(HostKeyStatus.Trusted, KnownHostsStore.Load(target).Check(target.KnownHostsName, HostKey).Status);
 
         File.WriteAllText(Known, $"etcd-0 {HostKey}\n", System.Text.Encoding.Unicode);
-        Assert.Equal("SshKnownHostsEncodingUnsupported", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target)).ErrorId);
+        Assert.Equal(
+            "SshKnownHostsEncodingUnsupported", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target)).ErrorId);
     }
 
     [Fact]
     public void Revoked_keys_are_also_read_for_a_pinned_host_and_an_invalid_list_is_an_error()
     {
         string list = Path.Combine(_folder.FullName, "revoked");
-        ResolvedSshTarget target = new("etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Pinned, HostKey.Fingerprint, TimeSpan.FromSeconds(1)) { RevokedHostKeysFiles = [list] };
+        ResolvedSshTarget target = new(
+            "etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Pinned, HostKey.Fingerprint, TimeSpan.FromSeconds(1))
+        {
+            RevokedHostKeysFiles = [list],
+        };
 
         string Unusable() => Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target)).Message;
 

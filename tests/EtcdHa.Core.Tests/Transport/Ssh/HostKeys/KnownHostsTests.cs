@@ -120,8 +120,10 @@ public sealed class KnownHostsTests
     [Fact]
     public void A_line_with_a_pattern_over_the_OpenSSH_length_limit_matches_nothing()
     {
-        Assert.Equal(HostKeyStatus.Trusted, Parse(new string('*', 1022) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), HostKey).Status);
-        Assert.Equal(HostKeyStatus.Unknown, Parse(new string('*', 1023) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), HostKey).Status);
+        Assert.Equal(
+            HostKeyStatus.Trusted, Parse(new string('*', 1022) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), HostKey).Status);
+        Assert.Equal(
+            HostKeyStatus.Unknown, Parse(new string('*', 1023) + ",etcd-0 %r").Check(KnownHostsName.Of("etcd-0", 22), HostKey).Status);
     }
 
     [Fact]
@@ -157,7 +159,8 @@ public sealed class KnownHostsTests
     public void Random_text_is_parsed_without_an_exception()
     {
         Gen<string> word = Gen.Elements(
-            "etcd-0", "%r", "%w", "%b", "ssh-ed25519", "@revoked", "@cert-authority", "@", "|1|", "|", "AAAA", "bm8=", "=", "*", "?", "!", ",", "[etcd-0]:22", "#", " ", "\t", "\n", "\r", "\0", "\ud800", "é");
+            "etcd-0", "%r", "%w", "%b", "ssh-ed25519", "@revoked", "@cert-authority", "@", "|1|", "|", "AAAA", "bm8=", "=", "*", "?", "!",
+            ",", "[etcd-0]:22", "#", " ", "\t", "\n", "\r", "\0", "\ud800", "é");
         Prop.ForAll(word.ListOf().Select(words => string.Concat(words)).ToArbitrary(), text =>
         {
             KnownHosts hosts = Parse(text);
@@ -170,8 +173,16 @@ public sealed class KnownHostsTests
 
     private static KnownHosts Parse(string text) => new([KnownHostsFile.Parse(
         "known_hosts",
-        text.Replace("%t", HostKey.ToString().Split(' ')[1][..^4], StringComparison.Ordinal).Replace("%f", PublicKeys.Make("ssh-foo", [1])!.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%a", OtherType.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%k", HostKey.ToString().Replace(' ', '\t'), StringComparison.Ordinal).Replace("%b", HostKey.ToString().Split(' ')[1], StringComparison.Ordinal).Replace("%r", HostKey.ToString(), StringComparison.Ordinal).Replace("%w", Wrong.ToString(), StringComparison.Ordinal).Replace("%o", OtherType.ToString(), StringComparison.Ordinal))]);
+        text.Replace("%t", HostKey.ToString().Split(' ')[1][..^4], StringComparison.Ordinal)
+            .Replace("%f", PublicKeys.Make("ssh-foo", [1])!.ToString().Split(' ')[1], StringComparison.Ordinal)
+            .Replace("%a", OtherType.ToString().Split(' ')[1], StringComparison.Ordinal)
+            .Replace("%k", HostKey.ToString().Replace(' ', '\t'), StringComparison.Ordinal)
+            .Replace("%b", HostKey.ToString().Split(' ')[1], StringComparison.Ordinal)
+            .Replace("%r", HostKey.ToString(), StringComparison.Ordinal)
+            .Replace("%w", Wrong.ToString(), StringComparison.Ordinal)
+            .Replace("%o", OtherType.ToString(), StringComparison.Ordinal))]);
 
-    private static string Show(HostKeyVerdict verdict) => verdict.Entry is null ? verdict.Status.ToString() : $"{verdict.Status}:{verdict.Entry.Line}";
+    private static string Show(HostKeyVerdict verdict)
+        => verdict.Entry is null ? verdict.Status.ToString() : $"{verdict.Status}:{verdict.Entry.Line}";
 
 }

@@ -20,9 +20,13 @@ public sealed class SshCertificateTests : IDisposable
     [InlineData("rsa", "ssh-rsa-cert-v01@openssh.com")]
     public void The_parsed_fields_match_the_ssh_keygen_arguments(string type, string algorithm)
     {
-        SshCertificate certificate = Make(type, "-I", "the id", "-z", "42", "-n", "root,ubuntu", "-V", "20240102030405Z:20250102030405Z", "-O", "force-command=/bin/true", "-O", "source-address=10.0.0.0/8");
+        SshCertificate certificate = Make(
+            type, "-I", "the id", "-z", "42", "-n", "root,ubuntu", "-V", "20240102030405Z:20250102030405Z",
+            "-O", "force-command=/bin/true", "-O", "source-address=10.0.0.0/8");
 
-        Assert.Equal((algorithm, 42UL, SshCertificateKind.User, "the id"), (certificate.Type, certificate.Serial, certificate.Kind, certificate.KeyId));
+        Assert.Equal(
+            (algorithm, 42UL, SshCertificateKind.User, "the id"),
+            (certificate.Type, certificate.Serial, certificate.Kind, certificate.KeyId));
         Assert.Equal(["root", "ubuntu"], certificate.Principals);
         Assert.Equal(["force-command", "source-address"], certificate.CriticalOptions);
         Assert.Equal(TestKeys.Fingerprint(Path.Combine(_folder.FullName, "key.pub")), certificate.Key.Fingerprint);
@@ -38,7 +42,11 @@ public sealed class SshCertificateTests : IDisposable
     public void The_validity_period_includes_its_start_and_excludes_its_end(string time, int side)
     {
         // The times are set afterwards, because ssh-keygen 9.2 interprets them as local time.
-        SshCertificate certificate = Make("ed25519", "-I", "x", "-n", "root") with { ValidAfter = Seconds("2024-01-02T03:04:05Z"), ValidBefore = Seconds("2025-01-02T03:04:05Z") };
+        SshCertificate certificate = Make("ed25519", "-I", "x", "-n", "root") with
+        {
+            ValidAfter = Seconds("2024-01-02T03:04:05Z"),
+            ValidBefore = Seconds("2025-01-02T03:04:05Z"),
+        };
 
         Assert.Equal(side, Math.Sign(certificate.CompareTo(DateTimeOffset.Parse(time, System.Globalization.CultureInfo.InvariantCulture))));
         Assert.Equal("2025-01-02 03:04:05Z", SshCertificate.Time(certificate.ValidBefore));
@@ -85,8 +93,11 @@ public sealed class SshCertificateTests : IDisposable
         string path = Path.Combine(_folder.FullName, "any");
         string[] pieces =
         [
-            key[..60], key[60..200], key[200..], publicKey, publicKey[..30], "-----BEGIN OPENSSH PRIVATE KEY-----\n", "-----END OPENSSH PRIVATE KEY-----\n", "-----BEGIN RSA PRIVATE KEY-----\n",
-            "-----BEGIN ENCRYPTED PRIVATE KEY-----\n", "-----END RSA PRIVATE KEY-----\n", "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\n", "PuTTY-User-Key-File-2: ssh-rsa\n", "b3BlbnNzaC1rZXktdjEA", "AAAA", "====", "\n", " ", "\0", "é", "ssh-ed25519 ",
+            key[..60], key[60..200], key[200..], publicKey, publicKey[..30],
+            "-----BEGIN OPENSSH PRIVATE KEY-----\n", "-----END OPENSSH PRIVATE KEY-----\n", "-----BEGIN RSA PRIVATE KEY-----\n",
+            "-----BEGIN ENCRYPTED PRIVATE KEY-----\n",
+            "-----END RSA PRIVATE KEY-----\n", "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\n", "PuTTY-User-Key-File-2: ssh-rsa\n",
+            "b3BlbnNzaC1rZXktdjEA", "AAAA", "====", "\n", " ", "\0", "é", "ssh-ed25519 ",
         ];
         Gen<string> texts = Gen.Elements(pieces).ListOf().Select(string.Concat);
         Prop.ForAll(texts.ToArbitrary(), text =>
@@ -101,7 +112,8 @@ public sealed class SshCertificateTests : IDisposable
         }).Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(500).WithReplay(20261126UL, 3UL));
     }
 
-    private static ulong Seconds(string time) => (ulong)DateTimeOffset.Parse(time, System.Globalization.CultureInfo.InvariantCulture).ToUnixTimeSeconds();
+    private static ulong Seconds(string time)
+        => (ulong)DateTimeOffset.Parse(time, System.Globalization.CultureInfo.InvariantCulture).ToUnixTimeSeconds();
 
     private SshCertificate Make(string type, params string[] options)
     {

@@ -19,12 +19,16 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
         await using TestSshd sshd = await TestSshd.StartAsync();
         string known = sshd.KnownHosts("%h " + sshd.PublicKey("host_ed25519"), "@revoked * " + sshd.PublicKey("host_rsa"));
 
-        IReadOnlyList<EtcdSshHostKey> keys = await SshHostKeyScanner.ScanAsync(sshd.Target() with { KnownHostsFiles = [known], IdentityFiles = [] }, _hops, Token);
+        IReadOnlyList<EtcdSshHostKey> keys =
+            await SshHostKeyScanner.ScanAsync(sshd.Target() with { KnownHostsFiles = [known], IdentityFiles = [] }, _hops, Token);
 
         string[] names = ["host_ed25519", "host_ecdsa", "host_rsa"];
-        Assert.Equal(names.Select(name => TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf(name + ".pub")).Split(' ')[1]), keys.Select(key => key.Fingerprint));
+        Assert.Equal(
+            names.Select(name => TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf(name + ".pub")).Split(' ')[1]),
+            keys.Select(key => key.Fingerprint));
         Assert.Equal(names.Select(name => $"[127.0.0.1]:{sshd.Port} {sshd.PublicKey(name)}"), keys.Select(key => key.KnownHostsLine));
-        Assert.Equal([EtcdSshHostKeyStatus.Known, EtcdSshHostKeyStatus.Unknown, EtcdSshHostKeyStatus.Revoked], keys.Select(key => key.Status));
+        Assert.Equal(
+            [EtcdSshHostKeyStatus.Known, EtcdSshHostKeyStatus.Unknown, EtcdSshHostKeyStatus.Revoked], keys.Select(key => key.Status));
         Assert.Equal([known + ":1", null, known + ":2"], keys.Select(key => key.KnownHostsLocation));
         Assert.Contains("Connection from 127.0.0.1", sshd.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("Accepted", sshd.Log, StringComparison.Ordinal);
@@ -43,7 +47,8 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
         IReadOnlyList<EtcdSshHostKey> unknown = await SshHostKeyScanner.ScanAsync(
             sshd.Target() with { KnownHostsFiles = [missing], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew }, _hops, Token);
 
-        Assert.Equal([EtcdSshHostKeyStatus.Changed, EtcdSshHostKeyStatus.Unknown, EtcdSshHostKeyStatus.Unknown], changed.Select(key => key.Status));
+        Assert.Equal(
+            [EtcdSshHostKeyStatus.Changed, EtcdSshHostKeyStatus.Unknown, EtcdSshHostKeyStatus.Unknown], changed.Select(key => key.Status));
         Assert.All(unknown, key => Assert.Equal(EtcdSshHostKeyStatus.Unknown, key.Status));
         Assert.Equal(before, File.ReadAllText(known));
         Assert.False(File.Exists(missing));
@@ -72,7 +77,8 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
 
         IReadOnlyList<EtcdSshHostKey> keys = await SshHostKeyScanner.ScanAsync(target with { HostKeyFingerprint = pin }, _hops, Token);
 
-        Assert.Equal([EtcdSshHostKeyStatus.Unknown, EtcdSshHostKeyStatus.Known, EtcdSshHostKeyStatus.Unknown], keys.Select(key => key.Status));
+        Assert.Equal(
+            [EtcdSshHostKeyStatus.Unknown, EtcdSshHostKeyStatus.Known, EtcdSshHostKeyStatus.Unknown], keys.Select(key => key.Status));
     }
 
     [Fact]
@@ -82,7 +88,9 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
         await using TestSshd none = await TestSshd.StartAsync("HostKeyAlgorithms ssh-rsa");
 
         Assert.Equal("ssh-rsa", Assert.Single(await SshHostKeyScanner.ScanAsync(one.Target(), _hops, Token)).Type);
-        Assert.Equal("SshNoCommonAlgorithm", (await Assert.ThrowsAsync<EtcdSshException>(() => SshHostKeyScanner.ScanAsync(none.Target(), _hops, Token))).ErrorId);
+        Assert.Equal(
+            "SshNoCommonAlgorithm",
+            (await Assert.ThrowsAsync<EtcdSshException>(() => SshHostKeyScanner.ScanAsync(none.Target(), _hops, Token))).ErrorId);
     }
 
     // sshd 9.8 and later blocks a client that often connects without logging in.
@@ -109,7 +117,10 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
         using CancellationTokenSource cancelled = new();
         cancelled.Cancel();
 
-        Assert.Equal("SshHostUnreachable", (await Assert.ThrowsAsync<EtcdSshException>(() => SshHostKeyScanner.ScanAsync(sshd.Target() with { Port = 1 }, _hops, Token))).ErrorId);
+        Assert.Equal(
+            "SshHostUnreachable",
+            (await Assert.ThrowsAsync<EtcdSshException>(
+                () => SshHostKeyScanner.ScanAsync(sshd.Target() with { Port = 1 }, _hops, Token))).ErrorId);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => SshHostKeyScanner.ScanAsync(sshd.Target(), _hops, cancelled.Token));
     }
 
@@ -121,10 +132,13 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     [InlineData("-h -n 127.0.0.1", "@revoked * %ca", EtcdSshHostKeyStatus.Revoked)]
     public async Task A_certificate_is_shown_with_its_CA_hosts_dates_and_status(string arguments, string known, EtcdSshHostKeyStatus status)
     {
-        await using TestSshd sshd = await TestSshd.StartAsync(one => ["HostCertificate " + one.Certify("host_ed25519", "ca", arguments.Split(' '))]);
-        string path = sshd.KnownHosts(known.Replace("%ca", sshd.PublicKey("ca"), StringComparison.Ordinal).Replace("%user", sshd.PublicKey("user"), StringComparison.Ordinal));
+        await using TestSshd sshd =
+            await TestSshd.StartAsync(one => ["HostCertificate " + one.Certify("host_ed25519", "ca", arguments.Split(' '))]);
+        string path = sshd.KnownHosts(known.Replace("%ca", sshd.PublicKey("ca"), StringComparison.Ordinal)
+            .Replace("%user", sshd.PublicKey("user"), StringComparison.Ordinal));
 
-        IReadOnlyList<EtcdSshHostKey> keys = await SshHostKeyScanner.ScanAsync(sshd.Target() with { KnownHostsFiles = [path] }, _hops, Token);
+        IReadOnlyList<EtcdSshHostKey> keys =
+            await SshHostKeyScanner.ScanAsync(sshd.Target() with { KnownHostsFiles = [path] }, _hops, Token);
 
         Assert.Equal(["ssh-ed25519", "ecdsa-sha2-nistp256", "ssh-rsa", "ssh-ed25519-cert-v01@openssh.com"], keys.Select(key => key.Type));
         EtcdSshHostKey certificate = keys[3];

@@ -68,7 +68,8 @@ public sealed class UnknownHostKeysTests : IDisposable
         var resolver = new SshTargetResolver(new SshEnvironment("ubuntu", _folder["home"], "/nowhere/known_hosts", _ => true));
         var topology = new EtcdTopology { Members = [], KubernetesVersion = "v1.33.13", Ssh = new() { KnownHostsFile = [KnownHosts] } };
         return Task.WhenAll(Hosts.Select(async host => await Record.ExceptionAsync(
-            () => connector.ConnectAsync(resolver.Resolve(new EtcdMember("infra", host), topology), TestContext.Current.CancellationToken))));
+            () => connector.ConnectAsync(
+                resolver.Resolve(new EtcdMember("infra", host), topology), TestContext.Current.CancellationToken))));
     }
 
     // Verifies the key as a real connection does, but opens no connection.

@@ -48,7 +48,8 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     {
         TestSshd[] chain = await StartAsync(3);
         string known = chain[changed].KnownHosts("%h " + chain[changed].PublicKey("user"));
-        ResolvedSshTarget Changed(int index) => index == changed ? chain[index].Target() with { KnownHostsFiles = [known] } : chain[index].Target();
+        ResolvedSshTarget Changed(int index)
+            => index == changed ? chain[index].Target() with { KnownHostsFiles = [known] } : chain[index].Target();
 
         EtcdSshHostKeyException error = await Assert.ThrowsAsync<EtcdSshHostKeyException>(
             () => _connector.ConnectAsync(Changed(2) with { JumpHosts = [Changed(0), Changed(1)] }, Token));
@@ -64,9 +65,11 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     {
         TestSshd[] chain = await StartAsync(3);
         string known = chain[0].PathOf("new_known_hosts");
-        ResolvedSshTarget New(TestSshd sshd) => sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew };
+        ResolvedSshTarget New(TestSshd sshd)
+            => sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew };
 
-        await using ISshTransport transport = await _connector.ConnectAsync(New(chain[2]) with { JumpHosts = [New(chain[0]), New(chain[1])] }, Token);
+        await using ISshTransport transport =
+            await _connector.ConnectAsync(New(chain[2]) with { JumpHosts = [New(chain[0]), New(chain[1])] }, Token);
 
         Assert.Equal(chain.Select(sshd => $"[127.0.0.1]:{sshd.Port} {sshd.PublicKey("host_ed25519")}"), File.ReadAllLines(known));
     }
@@ -95,7 +98,8 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         ResolvedSshTarget noHop = closed with { JumpHosts = [First.Target() with { Port = 1 }] };
 
         Wording.Mentions((await Refused(closed, "SshUnreachableFromJumpHost")).Message, "127.0.0.1:1 ", $"{First.Target()}: ");
-        Assert.StartsWith("no-such-host.invalid:1 ", (await Refused(unknown, "SshUnreachableFromJumpHost")).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "no-such-host.invalid:1 ", (await Refused(unknown, "SshUnreachableFromJumpHost")).Message, StringComparison.Ordinal);
         Assert.Contains("127.0.0.1:1 ", (await Refused(noHop, "SshHostUnreachable")).Message, StringComparison.Ordinal);
     }
 
@@ -124,7 +128,8 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         Assert.Equal(0, hop.LogCount("Disconnected from"));
 
         await transports[0].DisposeAsync();
-        await HangGuard.UntilAsync(() => hop.LogCount("Disconnected from") + hop.LogCount("Connection closed by") + hop.LogCount("Received disconnect") > 0);
+        await HangGuard.UntilAsync(
+            () => hop.LogCount("Disconnected from") + hop.LogCount("Connection closed by") + hop.LogCount("Received disconnect") > 0);
         await using ISshTransport next = await _connector.ConnectAsync(target, Token);
         Assert.Equal(2, hop.LogCount("Accepted publickey"));
     }
@@ -136,7 +141,13 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         ResolvedSshTarget target = Through(hop, Host);
 
         await using ISshTransport one = await _connector.ConnectAsync(target, Token);
-        await using ISshTransport other = await _connector.ConnectAsync(target with { JumpHosts = [hop.Target() with { HostKeyAlias = "x", KnownHostsFiles = [hop.KnownHosts("x " + hop.PublicKey("host_ed25519"))] }] }, Token);
+        await using ISshTransport other = await _connector.ConnectAsync(
+            target with
+            {
+                JumpHosts =
+                    [hop.Target() with { HostKeyAlias = "x", KnownHostsFiles = [hop.KnownHosts("x " + hop.PublicKey("host_ed25519"))] }],
+            },
+            Token);
 
         Assert.Equal(2, hop.LogCount("Accepted publickey"));
     }
@@ -145,12 +156,15 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     public async Task A_jump_host_that_refuses_the_login_is_tried_once_for_all_hosts_behind_it()
     {
         TestSshd hop = Keep(await TestSshd.StartAsync());
-        ResolvedSshTarget target = Host.Target() with { JumpHosts = [hop.Target() with { IdentityFiles = [hop.CreateKey("stranger", "ed25519")] }] };
+        ResolvedSshTarget target =
+            Host.Target() with { JumpHosts = [hop.Target() with { IdentityFiles = [hop.CreateKey("stranger", "ed25519")] }] };
 
         EtcdSshAuthenticationException[] errors = await Task.WhenAll(
-            Enumerable.Range(0, 16).Select(_ => Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => _connector.ConnectAsync(target, Token))));
+            Enumerable.Range(0, 16)
+                .Select(_ => Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => _connector.ConnectAsync(target, Token))));
 
-        Assert.All(errors, error => Assert.Contains($"127.0.0.1:{hop.Port} failed. Credentials tried", error.Message, StringComparison.Ordinal));
+        Assert.All(
+            errors, error => Assert.Contains($"127.0.0.1:{hop.Port} failed. Credentials tried", error.Message, StringComparison.Ordinal));
         Assert.Equal(1, hop.LogCount("Connection from"));
     }
 
@@ -160,7 +174,8 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         TestSshd hop = Keep(await TestSshd.StartAsync());
         ResolvedSshTarget target = Through(hop, Host);
         ISshTransport[] transports = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _connector.ConnectAsync(target, Token)));
-        Task<SshExecResult>[] commands = [.. transports.Select(transport => transport.ExecuteAsync(Host.Blocker, ReadOnlyMemory<byte>.Empty, Token))];
+        Task<SshExecResult>[] commands =
+            [.. transports.Select(transport => transport.ExecuteAsync(Host.Blocker, ReadOnlyMemory<byte>.Empty, Token))];
         await Task.Delay(500, Token);
 
         hop.Kill();
@@ -170,7 +185,8 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
             Assert.Equal("SshConnectionLost", (await Assert.ThrowsAsync<EtcdSshException>(() => command)).ErrorId);
         }
 
-        Assert.Equal("SshHostUnreachable", (await Assert.ThrowsAsync<EtcdSshException>(() => _connector.ConnectAsync(target, Token))).ErrorId);
+        Assert.Equal(
+            "SshHostUnreachable", (await Assert.ThrowsAsync<EtcdSshException>(() => _connector.ConnectAsync(target, Token))).ErrorId);
         await hop.RestartAsync();
         await using ISshTransport again = await _connector.ConnectAsync(target, Token);
         Assert.Equal("ok", await Output(again, "echo ok"));
@@ -228,7 +244,8 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         TestSshd[] chain = await StartAsync(2);
         using SshConnectionPool hops = new();
 
-        IReadOnlyList<EtcdSshHostKey> keys = await SshHostKeyScanner.ScanAsync(Through(chain), hops.CreateConnector(own => new SshNetConnector(own)), Token);
+        IReadOnlyList<EtcdSshHostKey> keys =
+            await SshHostKeyScanner.ScanAsync(Through(chain), hops.CreateConnector(own => new SshNetConnector(own)), Token);
 
         Assert.Equal(["ssh-ed25519", "ecdsa-sha2-nistp256", "ssh-rsa"], keys.Select(key => key.Type));
         Assert.Equal(EtcdSshHostKeyStatus.Known, keys[0].Status);
@@ -274,7 +291,8 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     private async Task Cancelled(ResolvedSshTarget target)
     {
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(500));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _connector.ConnectAsync(target with { ConnectTimeout = HangGuard.Never }, cancel.Token).Guarded());
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => _connector.ConnectAsync(target with { ConnectTimeout = HangGuard.Never }, cancel.Token).Guarded());
         Assert.True(cancel.IsCancellationRequested);
     }
 

@@ -16,7 +16,10 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     public static TheoryData<string, string[], bool> KeygenFormats()
     {
         TheoryData<string, string[], bool> formats = [];
-        foreach ((string type, string[] size) in ((string, string[])[])[("ed25519", []), ("ecdsa", ["-b", "256"]), ("ecdsa", ["-b", "384"]), ("ecdsa", ["-b", "521"]), ("rsa", ["-b", "2048"])])
+        foreach ((string type, string[] size) in ((string, string[])[])
+        [
+            ("ed25519", []), ("ecdsa", ["-b", "256"]), ("ecdsa", ["-b", "384"]), ("ecdsa", ["-b", "521"]), ("rsa", ["-b", "2048"]),
+        ])
         {
             foreach (bool isEncrypted in (bool[])[false, true])
             {
@@ -29,7 +32,11 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
             }
         }
 
-        foreach (string cipher in (string[])["aes128-ctr", "aes192-ctr", "aes256-cbc", "aes128-cbc", "aes256-gcm@openssh.com", "aes128-gcm@openssh.com", "chacha20-poly1305@openssh.com", "3des-cbc"])
+        foreach (string cipher in (string[])
+        [
+            "aes128-ctr", "aes192-ctr", "aes256-cbc", "aes128-cbc", "aes256-gcm@openssh.com", "aes128-gcm@openssh.com",
+            "chacha20-poly1305@openssh.com", "3des-cbc",
+        ])
         {
             formats.Add("ed25519", ["-Z", cipher], true);
         }
@@ -112,7 +119,8 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         string stranger = TestKeys.Create(sshd, "stranger-locked", "ed25519", Passphrase);
         TestPrompt prompt = new(Passphrase);
 
-        await using ISshTransport transport = await new SshNetConnector(null, prompt).ConnectAsync(sshd.With(stranger, sshd.PathOf("user")), Token);
+        await using ISshTransport transport =
+            await new SshNetConnector(null, prompt).ConnectAsync(sshd.With(stranger, sshd.PathOf("user")), Token);
 
         Assert.Empty(prompt.Prompts);
     }
@@ -145,7 +153,8 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
 
         EtcdSshAuthenticationException given = await Refused(
             new SshNetConnector(), sshd.With(key) with { KeyPassphrase = TestKeys.Secret("wrong one") }, "SshPassphraseIncorrect");
-        EtcdSshAuthenticationException requested = await Refused(new SshNetConnector(null, prompt), sshd.With(key), "SshPassphraseIncorrect");
+        EtcdSshAuthenticationException requested =
+            await Refused(new SshNetConnector(null, prompt), sshd.With(key), "SshPassphraseIncorrect");
         await using ISshTransport transport = await new SshNetConnector(null, second).ConnectAsync(sshd.With(key), Token);
 
         Assert.Equal([(key, false), (key, true), (key, true)], prompt.Prompts);
@@ -165,7 +174,8 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         await Refused(new SshNetConnector(), sshd.With(key), "SshIdentityFileEncrypted");
         await Refused(new SshNetConnector(null, nobody), sshd.With(key), "SshIdentityFileEncrypted");
         await Refused(new SshNetConnector(null, empty), sshd.With(key), "SshIdentityFileEncrypted");
-        await using ISshTransport transport = await new SshNetConnector(null, new TestPrompt()).ConnectAsync(sshd.With(key, sshd.PathOf("user")), Token);
+        await using ISshTransport transport =
+            await new SshNetConnector(null, new TestPrompt()).ConnectAsync(sshd.With(key, sshd.PathOf("user")), Token);
 
         Assert.Single(nobody.Prompts);
         Assert.Single(empty.Prompts);
@@ -189,9 +199,13 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
 
     [Theory]
     [InlineData("PuTTY-User-Key-File-3: ssh-ed25519\nEncryption: none\n", "SshIdentityFilePutty", "puttygen")]
-    [InlineData("---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\nComment: \"x\"\nP2/56wAAAi4A\n---- END SSH2 ENCRYPTED PRIVATE KEY ----\n", "SshIdentityFileSsh2", "ssh-keygen -i")]
+    [InlineData(
+        "---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\nComment: \"x\"\nP2/56wAAAi4A\n---- END SSH2 ENCRYPTED PRIVATE KEY ----\n",
+        "SshIdentityFileSsh2",
+        "ssh-keygen -i")]
     [InlineData("-----BEGIN DSA PRIVATE KEY-----\nMIIBuw==\n-----END DSA PRIVATE KEY-----\n", "SshIdentityFileDsa", "ed25519")]
-    [InlineData("-----BEGIN OPENSSH PRIVATE KEY-----\nc2VjcmV0\n-----END OPENSSH PRIVATE KEY-----\n", "SshIdentityFileInvalid", "ssh-keygen -y")]
+    [InlineData(
+        "-----BEGIN OPENSSH PRIVATE KEY-----\nc2VjcmV0\n-----END OPENSSH PRIVATE KEY-----\n", "SshIdentityFileInvalid", "ssh-keygen -y")]
     [InlineData("-----BEGIN RSA PRIVATE KEY-----\nMIIBuw==\n-----END RSA PRIVATE KEY-----\n", "SshIdentityFileInvalid", "ssh-keygen -y")]
     [InlineData("", "SshIdentityFileInvalid", "ssh-keygen -y")]
     [InlineData("\0\u0001\u0002", "SshIdentityFileInvalid", "ssh-keygen -y")]
@@ -252,13 +266,15 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
             stream.Write([0, 0, 0, 1]);
             String(key.ToArray());
             String(new byte[16]);
-            return "-----BEGIN OPENSSH PRIVATE KEY-----\n" + Convert.ToBase64String(stream.ToArray()) + "\n-----END OPENSSH PRIVATE KEY-----\n";
+            return "-----BEGIN OPENSSH PRIVATE KEY-----\n" + Convert.ToBase64String(stream.ToArray())
+                + "\n-----END OPENSSH PRIVATE KEY-----\n";
         }
     }
 
     private static async Task<EtcdSshAuthenticationException> Refused(SshNetConnector connector, ResolvedSshTarget target, string errorId)
     {
-        EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => connector.ConnectAsync(target, Token));
+        EtcdSshAuthenticationException error =
+            await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => connector.ConnectAsync(target, Token));
         Assert.Equal(errorId, error.ErrorId);
         return error;
     }

@@ -36,9 +36,11 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
         await using ISshTransport any = await Connector.ConnectAsync(sshd.With() with { IdentityAgent = agent.Socket }, Token);
         ApproveLogin(sshd);
-        await using ISshTransport named = await Connector.ConnectAsync(sshd.With(key) with { IdentityAgent = agent.Socket, IdentitiesOnly = true }, Token);
+        await using ISshTransport named =
+            await Connector.ConnectAsync(sshd.With(key) with { IdentityAgent = agent.Socket, IdentitiesOnly = true }, Token);
         ApproveLogin(sshd);
-        await using ISshTransport publicFile = await Connector.ConnectAsync(sshd.With(key + ".pub") with { IdentityAgent = agent.Socket, IdentitiesOnly = true }, Token);
+        await using ISshTransport publicFile =
+            await Connector.ConnectAsync(sshd.With(key + ".pub") with { IdentityAgent = agent.Socket, IdentitiesOnly = true }, Token);
     }
 
     [Fact]
@@ -51,7 +53,8 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         agent.Add("correct horse", key);
         TestPrompt prompt = new();
 
-        await using ISshTransport transport = await new SshNetConnector(null, prompt, _log.Log).ConnectAsync(sshd.With(key) with { IdentityAgent = agent.Socket }, Token);
+        await using ISshTransport transport =
+            await new SshNetConnector(null, prompt, _log.Log).ConnectAsync(sshd.With(key) with { IdentityAgent = agent.Socket }, Token);
 
         Assert.Empty(prompt.Prompts);
         ApproveLogin(sshd);
@@ -71,9 +74,13 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         ResolvedSshTarget target = sshd.With(sshd.PathOf("user")) with { IdentityAgent = agent.Socket, IdentitiesOnly = true };
 
         await using ISshTransport transport = await Connector.ConnectAsync(target, Token);
-        EtcdSshAuthenticationException error = await Refused(target with { IdentityFiles = [], IdentitiesOnly = false }, "SshTooManyAuthenticationFailures");
+        EtcdSshAuthenticationException error =
+            await Refused(target with { IdentityFiles = [], IdentitiesOnly = false }, "SshTooManyAuthenticationFailures");
 
-        Assert.Contains("Credentials tried: the agent's key many0 (ssh-ed25519 " + TestKeys.Fingerprint(sshd.PathOf("many0.pub")), error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Credentials tried: the agent's key many0 (ssh-ed25519 " + TestKeys.Fingerprint(sshd.PathOf("many0.pub")),
+            error.Message,
+            StringComparison.Ordinal);
         Assert.Contains("Credentials not tried: the agent's key many", error.Message, StringComparison.Ordinal);
         Assert.Contains("the agent's key user", error.Message, StringComparison.Ordinal);
         Assert.Contains("IdentitiesOnly", error.RecommendedAction, StringComparison.Ordinal);
@@ -89,8 +96,10 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
         // A locked agent lists no keys.
         await Refused(sshd.With() with { IdentityAgent = agent.Socket }, "SshIdentityNotFound");
-        EtcdSshAuthenticationException error = await Refused(sshd.With() with { IdentityAgent = sshd.PathOf("no.sock") }, "SshAgentUnavailable");
-        await using ISshTransport transport = await Connector.ConnectAsync(sshd.Target() with { IdentityAgent = sshd.PathOf("no.sock") }, Token);
+        EtcdSshAuthenticationException error =
+            await Refused(sshd.With() with { IdentityAgent = sshd.PathOf("no.sock") }, "SshAgentUnavailable");
+        await using ISshTransport transport =
+            await Connector.ConnectAsync(sshd.Target() with { IdentityAgent = sshd.PathOf("no.sock") }, Token);
 
         Assert.Contains(sshd.PathOf("no.sock"), error.Message, StringComparison.Ordinal);
         Assert.Contains("VERBOSE", _log.Text, StringComparison.Ordinal);
@@ -121,7 +130,8 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     [InlineData("ed25519")]
     [InlineData("ecdsa")]
     [InlineData("rsa", "-b", "2048")]
-    public async Task A_user_certificate_logs_in_from_beside_its_key_from_CertificateFile_or_from_the_agent(string type, params string[] options)
+    public async Task A_user_certificate_logs_in_from_beside_its_key_from_CertificateFile_or_from_the_agent(
+        string type, params string[] options)
     {
         await using TestSshd sshd = await StartTrustingAsync();
         using TestAgent agent = new();
@@ -201,8 +211,12 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.DoesNotContain("pässw0rd", _log.Text, StringComparison.Ordinal);
         Assert.Equal(0, sshd.LogCount("Failed " + method));
 
-        EtcdSshAuthenticationException error = await Refused(target with { Password = TestKeys.Secret("wr0ng") }, "SshAuthenticationFailed");
-        Assert.EndsWith($"the password ({method})", error.Message[..error.Message.IndexOf(". The host offers", StringComparison.Ordinal)], StringComparison.Ordinal);
+        EtcdSshAuthenticationException error =
+            await Refused(target with { Password = TestKeys.Secret("wr0ng") }, "SshAuthenticationFailed");
+        Assert.EndsWith(
+            $"the password ({method})",
+            error.Message[..error.Message.IndexOf(". The host offers", StringComparison.Ordinal)],
+            StringComparison.Ordinal);
         Assert.DoesNotContain("wr0ng", error.ToString(), StringComparison.Ordinal);
         Assert.Equal(1, await FailuresAsync(sshd));
 
@@ -228,7 +242,8 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     public async Task A_host_with_only_weak_algorithms_is_refused_unless_they_are_allowed_which_causes_a_warning()
     {
         await using TestSshd sshd = await TestSshd.StartAsync(
-            "KexAlgorithms diffie-hellman-group14-sha1", "Ciphers aes128-cbc", "MACs hmac-sha1", "HostKeyAlgorithms ssh-rsa", "PubkeyAcceptedAlgorithms ssh-rsa");
+            "KexAlgorithms diffie-hellman-group14-sha1", "Ciphers aes128-cbc", "MACs hmac-sha1", "HostKeyAlgorithms ssh-rsa",
+            "PubkeyAcceptedAlgorithms ssh-rsa");
         string key = TestKeys.Create(sshd, "weak", "rsa", "", "-b", "2048");
         sshd.Authorize(key + ".pub");
         ResolvedSshTarget target = sshd.With(key) with { KnownHostsFiles = [sshd.KnownHosts("%h " + sshd.PublicKey("host_rsa"))] };
@@ -299,7 +314,8 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
     private static async Task<byte[]> Raw(string socket, byte[] request)
     {
-        using System.Net.Sockets.Socket client = new(System.Net.Sockets.AddressFamily.Unix, System.Net.Sockets.SocketType.Stream, System.Net.Sockets.ProtocolType.Unspecified);
+        using System.Net.Sockets.Socket client =
+            new(System.Net.Sockets.AddressFamily.Unix, System.Net.Sockets.SocketType.Stream, System.Net.Sockets.ProtocolType.Unspecified);
         await client.ConnectAsync(new System.Net.Sockets.UnixDomainSocketEndPoint(socket), Token);
         await client.SendAsync(request, Token);
         byte[] answer = new byte[1 << 16];
@@ -309,7 +325,8 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
     private async Task<EtcdSshAuthenticationException> Refused(ResolvedSshTarget target, string errorId)
     {
-        EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => Connector.ConnectAsync(target, Token));
+        EtcdSshAuthenticationException error =
+            await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => Connector.ConnectAsync(target, Token));
         Assert.Equal(errorId, error.ErrorId);
         return error;
     }

@@ -20,7 +20,8 @@ public sealed class SshAgentTests
     [InlineData(@"\\.\PIPE\pageant.me.0123", "pageant.me.0123")]
     [InlineData("/run/user/1000/ssh-agent.sock", null)]
     [InlineData(@"C:\Users\me\agent.sock", null)]
-    public void A_Windows_named_pipe_is_distinguished_from_a_socket(string path, string? pipe) => Assert.Equal(pipe, SshAgent.PipeName(path));
+    public void A_Windows_named_pipe_is_distinguished_from_a_socket(string path, string? pipe)
+        => Assert.Equal(pipe, SshAgent.PipeName(path));
 
     [Fact]
     public void The_Windows_agent_is_the_default_unless_another_is_configured()
@@ -91,15 +92,25 @@ public sealed class SshAgentTests
         byte[] signature = [.. String("ssh-rsa"u8), .. String([1, 2, 3])];
 
         Assert.Equal(signature, SshAgentMessages.Signature([14, .. String(signature)], "ssh-rsa"));
-        Assert.Contains("rsa-sha2-512", Assert.Throws<FormatException>(() => SshAgentMessages.Signature([14, .. String(signature)], "rsa-sha2-512")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "rsa-sha2-512",
+            Assert.Throws<FormatException>(() => SshAgentMessages.Signature([14, .. String(signature)], "rsa-sha2-512")).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
     public void Random_responses_cause_only_format_exceptions()
     {
-        byte[][] pieces = [[12], [14], [5], Number(0), Number(1), Number(2), Number(-1), KeyBlob, String(KeyBlob), String("x"u8), [0], [255], new byte[40], String("ssh-ed25519-cert-v01@openssh.com"u8)];
+        byte[][] pieces =
+        [
+            [12], [14], [5], Number(0), Number(1), Number(2), Number(-1), KeyBlob, String(KeyBlob), String("x"u8), [0], [255], new byte[40],
+            String("ssh-ed25519-cert-v01@openssh.com"u8),
+        ];
         Gen<byte[]> answers = Gen.Elements(pieces).ListOf().Select(list => list.SelectMany(piece => piece).ToArray());
-        Prop.ForAll(answers.ToArbitrary(), answer => Harmless(() => SshAgentMessages.Identities(answer)) && Harmless(() => SshAgentMessages.Signature(answer, "ssh-ed25519")))
+        Prop.ForAll(
+            answers.ToArbitrary(),
+            answer => Harmless(() => SshAgentMessages.Identities(answer))
+                && Harmless(() => SshAgentMessages.Signature(answer, "ssh-ed25519")))
             .Check(FsCheck.Config.QuickThrowOnFailure.WithMaxTest(3000).WithReplay(20261126UL, 1UL));
     }
 
@@ -139,7 +150,8 @@ public sealed class SshAgentTests
     {
         using FakeAgent agent = new(_ => Number(0x7fffffff));
 
-        EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => new SshAgent(agent.Socket).ListAsync(Token));
+        EtcdSshAuthenticationException error =
+            await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => new SshAgent(agent.Socket).ListAsync(Token));
 
         // The error must report the size. A truncation error would mean that the client tried to read the response.
         Wording.Approve(error.Message, @"(?<=')[^']*etcdha-[^']*");
@@ -155,12 +167,14 @@ public sealed class SshAgentTests
         SshAgent client = new(agent.Socket, TimeSpan.FromMilliseconds(200));
         using CancellationTokenSource stop = new(TimeSpan.FromMilliseconds(100));
 
-        EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => client.ListAsync(Token).Guarded());
+        EtcdSshAuthenticationException error =
+            await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => client.ListAsync(Token).Guarded());
         Assert.Equal("SshAgentUnavailable", error.ErrorId);
         if (start is null)
         {
             Wording.Mentions(error.Message, " 0.2 ");
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new SshAgent(agent.Socket, HangGuard.Never).ListAsync(stop.Token).Guarded());
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(
+                () => new SshAgent(agent.Socket, HangGuard.Never).ListAsync(stop.Token).Guarded());
         }
     }
 
@@ -170,7 +184,8 @@ public sealed class SshAgentTests
         string file = Path.GetTempFileName();
         foreach (string path in (string[])["/no/such/agent", file, "/" + new string('a', 300), "", "\0"])
         {
-            EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => new SshAgent(path).ListAsync(Token));
+            EtcdSshAuthenticationException error =
+                await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => new SshAgent(path).ListAsync(Token));
             Assert.Equal(("SshAgentUnavailable", path), (error.ErrorId, error.Subject));
         }
 

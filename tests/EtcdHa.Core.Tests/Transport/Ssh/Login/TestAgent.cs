@@ -15,7 +15,8 @@ internal sealed class TestAgent : IDisposable
     {
         Tier.RequireIntegration();
         Assert.SkipUnless(File.Exists(Program), Program + " is not installed");
-        _process = Process.Start(new ProcessStartInfo(Program, ["-D", "-a", Socket]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        _process = Process.Start(
+            new ProcessStartInfo(Program, ["-D", "-a", Socket]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         HangGuard.Until(() => File.Exists(Socket));
     }
 
@@ -26,7 +27,12 @@ internal sealed class TestAgent : IDisposable
     /// <param name="arguments">The arguments of ssh-add.</param>
     public string Add(string? input, params string[] arguments)
     {
-        ProcessStartInfo start = new("/usr/bin/ssh-add", arguments) { RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true };
+        ProcessStartInfo start = new("/usr/bin/ssh-add", arguments)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            RedirectStandardInput = true,
+        };
         start.Environment["SSH_AUTH_SOCK"] = Socket;
         if (input is not null)
         {

@@ -76,7 +76,8 @@ public sealed class ClosingChannelTests(SshdFixture fixture) : IClassFixture<Ssh
         using CancellationTokenSource cancel = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var dialogue = new SshDialogue();
         Task started = dialogue.Send("x"u8.ToArray(), "up"u8.ToArray())!;
-        Task running = transport.ExecuteDialogueAsync($"echo up; echo up >&2; until [ -e {flag} ]; do sleep 0.05; done", dialogue, cancel.Token);
+        Task running = transport.ExecuteDialogueAsync(
+            $"echo up; echo up >&2; until [ -e {flag} ]; do sleep 0.05; done", dialogue, cancel.Token);
         await started.WaitAsync(Token);
 
         await cancel.CancelAsync();
@@ -117,7 +118,8 @@ public sealed class ClosingChannelTests(SshdFixture fixture) : IClassFixture<Ssh
 
         public string[] AfterClose => [.. _sent.SkipWhile(name => name != Close).Skip(1)];
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (Regex.Match(formatter(state, exception), @"Sending message (SSH_MSG_CHANNEL_\w+)") is { Success: true } message)
             {

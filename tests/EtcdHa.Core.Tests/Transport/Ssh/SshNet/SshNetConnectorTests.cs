@@ -52,7 +52,8 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         string first = sshd.CreateKey("several", "rsa");
         string second = sshd.CreateKey("several-2", "ecdsa");
 
-        await using ISshTransport transport = await _connector.ConnectAsync(sshd.Target() with { IdentityFiles = [first, second, sshd.PathOf("user")] }, Token);
+        await using ISshTransport transport =
+            await _connector.ConnectAsync(sshd.Target() with { IdentityFiles = [first, second, sshd.PathOf("user")] }, Token);
 
         Assert.Equal("ok", await Output(transport, "echo ok"));
     }
@@ -88,8 +89,12 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
                 sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = policy }, "SshHostKeyChanged");
 
             Assert.Contains(known + ":2", error.Message, StringComparison.Ordinal);
-            Assert.Contains(TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("user.pub")).Split(' ')[1], error.Message, StringComparison.Ordinal);
-            Assert.Contains(TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("host_ed25519.pub")).Split(' ')[1], error.Message, StringComparison.Ordinal);
+            Assert.Contains(
+                TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("user.pub")).Split(' ')[1], error.Message, StringComparison.Ordinal);
+            Assert.Contains(
+                TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("host_ed25519.pub")).Split(' ')[1],
+                error.Message,
+                StringComparison.Ordinal);
             Assert.Contains($"ssh-keygen -f {known} -R '[127.0.0.1]:{sshd.Port}'", error.RecommendedAction, StringComparison.Ordinal);
         }
 
@@ -102,7 +107,8 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         TestSshd sshd = fixture.Sshd;
         string known = sshd.KnownHosts("%h " + sshd.PublicKey("host_ed25519"), "@revoked * " + sshd.PublicKey("host_ed25519"));
 
-        EtcdSshHostKeyException error = await Refused<EtcdSshHostKeyException>(sshd.Target() with { KnownHostsFiles = [known] }, "SshHostKeyRevoked");
+        EtcdSshHostKeyException error =
+            await Refused<EtcdSshHostKeyException>(sshd.Target() with { KnownHostsFiles = [known] }, "SshHostKeyRevoked");
 
         Assert.Contains(known + ":2", error.Message, StringComparison.Ordinal);
     }
@@ -147,7 +153,8 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
 
         Assert.Equal($"[127.0.0.1]:{sshd.Port} {sshd.PublicKey("host_ed25519")}\n", File.ReadAllText(known));
         Assert.SkipWhen(OperatingSystem.IsWindows(), "modes are Unix");
-        Assert.Equal("600 700", TestSshd.Run("/usr/bin/stat", "-c", "%a", known, Path.GetDirectoryName(known)!).ReplaceLineEndings(" ").Trim());
+        Assert.Equal(
+            "600 700", TestSshd.Run("/usr/bin/stat", "-c", "%a", known, Path.GetDirectoryName(known)!).ReplaceLineEndings(" ").Trim());
         await using ISshTransport again = await _connector.ConnectAsync(target with { HostKeyPolicy = EtcdHostKeyPolicy.Strict }, Token);
     }
 
@@ -156,7 +163,8 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     {
         TestSshd sshd = fixture.Sshd;
         string known = sshd.PathOf("hashed-new");
-        ResolvedSshTarget target = sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew, HashKnownHosts = true };
+        ResolvedSshTarget target =
+            sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew, HashKnownHosts = true };
 
         ISshTransport[] transports = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => _connector.ConnectAsync(target, Token)));
         await Task.WhenAll(transports.Select(transport => transport.DisposeAsync().AsTask()));
@@ -192,7 +200,8 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         string known = sshd.PathOf("unrecordable");
 
         await Refused<EtcdSshHostKeyException>(
-            sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew, HostKeyAlias = "etcd-*" }, "SshHostKeyUnknown");
+            sshd.Target() with { KnownHostsFiles = [known], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew, HostKeyAlias = "etcd-*" },
+            "SshHostKeyUnknown");
 
         Assert.False(File.Exists(known));
     }
@@ -202,11 +211,16 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     {
         TestSshd sshd = fixture.Sshd;
         string list = sshd.KnownHosts("# stolen", sshd.PublicKey("user"), sshd.PublicKey("host_ed25519"));
-        string fingerprint = SshHostKey.FromText(sshd.PublicKey("host_ed25519").Split(' ')[0], sshd.PublicKey("host_ed25519").Split(' ')[1])!.Fingerprint;
+        string fingerprint =
+            SshHostKey.FromText(sshd.PublicKey("host_ed25519").Split(' ')[0], sshd.PublicKey("host_ed25519").Split(' ')[1])!.Fingerprint;
         ResolvedSshTarget target = sshd.Target() with { RevokedHostKeysFiles = [list] };
 
         foreach (ResolvedSshTarget one in (ResolvedSshTarget[])
-            [target, target with { KnownHostsFiles = [sshd.PathOf("none")], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew }, target with { HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = fingerprint }])
+            [
+                target,
+                target with { KnownHostsFiles = [sshd.PathOf("none")], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew },
+                target with { HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = fingerprint },
+            ])
         {
             EtcdSshHostKeyException error = await Refused<EtcdSshHostKeyException>(one, "SshHostKeyRevoked");
 
@@ -226,7 +240,8 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         Directory.CreateDirectory(folder);
 
         await Refused<EtcdSshHostKeyException>(
-            sshd.Target() with { KnownHostsFiles = [sshd.PathOf("user") + "/known_hosts"], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew }, "SshKnownHostsUnwritable");
+            sshd.Target() with { KnownHostsFiles = [sshd.PathOf("user") + "/known_hosts"], HostKeyPolicy = EtcdHostKeyPolicy.AcceptNew },
+            "SshKnownHostsUnwritable");
         await Refused<EtcdSshHostKeyException>(sshd.Target() with { KnownHostsFiles = [folder] }, "SshKnownHostsUnreadable");
     }
 
@@ -239,7 +254,8 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         ResolvedSshTarget target = sshd.Target() with { KnownHostsFiles = [], HostKeyPolicy = EtcdHostKeyPolicy.Pinned };
 
         await using ISshTransport transport = await _connector.ConnectAsync(target with { HostKeyFingerprint = valid }, Token);
-        EtcdSshHostKeyException error = await Refused<EtcdSshHostKeyException>(target with { HostKeyFingerprint = wrong }, "SshHostKeyPinMismatch");
+        EtcdSshHostKeyException error =
+            await Refused<EtcdSshHostKeyException>(target with { HostKeyFingerprint = wrong }, "SshHostKeyPinMismatch");
 
         Assert.Contains(valid, error.Message, StringComparison.Ordinal);
         Assert.Contains(wrong, error.Message, StringComparison.Ordinal);
@@ -292,7 +308,8 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         TestSshd sshd = fixture.Sshd;
 
         EtcdSshException closed = await Refused<EtcdSshException>(sshd.Target() with { Port = 1 }, "SshHostUnreachable");
-        EtcdSshException unknown = await Refused<EtcdSshException>(sshd.Target() with { HostName = "no-such-host.invalid" }, "SshHostUnreachable");
+        EtcdSshException unknown =
+            await Refused<EtcdSshException>(sshd.Target() with { HostName = "no-such-host.invalid" }, "SshHostUnreachable");
 
         Assert.Contains("127.0.0.1:1 ", closed.Message, StringComparison.Ordinal);
         Assert.Contains("no-such-host.invalid:", unknown.Message, StringComparison.Ordinal);

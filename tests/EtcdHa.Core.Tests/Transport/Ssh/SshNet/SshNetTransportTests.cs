@@ -74,7 +74,8 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     {
         await using ISshTransport transport = await ConnectPatiently();
 
-        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => transport.ExecuteAsync("exec yes", ReadOnlyMemory<byte>.Empty, Token).Guarded());
+        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(
+            () => transport.ExecuteAsync("exec yes", ReadOnlyMemory<byte>.Empty, Token).Guarded());
 
         Assert.Equal("SshOutputTooLarge", error.ErrorId);
         Assert.Equal("ok\n", Text((await transport.ExecuteAsync("echo ok", ReadOnlyMemory<byte>.Empty, Token)).Output));
@@ -116,7 +117,12 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         string seconds = UniqueSeconds();
         using CancellationTokenSource cancel = new();
         Task running = shell.RunAsync(
-            new RemoteScript("wait", $"sleep {seconds}; true") { AsRoot = true, Timeout = timeout ? TimeSpan.FromSeconds(3) : HangGuard.Never }, cancel.Token);
+            new RemoteScript("wait", $"sleep {seconds}; true")
+            {
+                AsRoot = true,
+                Timeout = timeout ? TimeSpan.FromSeconds(3) : HangGuard.Never,
+            },
+            cancel.Token);
 
         // On a slow machine the timeout can come before the process is seen.
         await HangGuard.UntilAsync(() => running.IsCompleted || Processes(seconds).Length > 0);
@@ -141,7 +147,8 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         await using ISshTransport transport = await Connect();
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(500));
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transport.ExecuteAsync(fixture.Sshd.Blocker, new byte[8 << 20], cancel.Token).Guarded());
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => transport.ExecuteAsync(fixture.Sshd.Blocker, new byte[8 << 20], cancel.Token).Guarded());
     }
 
     [Fact]
@@ -156,7 +163,8 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => running.Guarded());
 
         Assert.Equal("SshConnectionLost", error.ErrorId);
-        EtcdSshException later = await Assert.ThrowsAsync<EtcdSshException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, Token));
+        EtcdSshException later =
+            await Assert.ThrowsAsync<EtcdSshException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, Token));
         Assert.Equal("SshConnectionLost", later.ErrorId);
     }
 
@@ -170,7 +178,8 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
         try
         {
             using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(300));
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, cancel.Token).Guarded());
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(
+                () => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, cancel.Token).Guarded());
 
             await transport.DisposeAsync().AsTask().Guarded();
         }
@@ -230,11 +239,15 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
 
     private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);
 
-    private static string UniqueSeconds() => "600." + RandomNumberGenerator.GetInt32(int.MaxValue).ToString(System.Globalization.CultureInfo.InvariantCulture);
+    private static string UniqueSeconds()
+        => "600." + RandomNumberGenerator.GetInt32(int.MaxValue).ToString(System.Globalization.CultureInfo.InvariantCulture);
 
     private static Process[] Processes(string argument) =>
         [.. Directory.EnumerateDirectories("/proc")
-            .Where(path => int.TryParse(Path.GetFileName(path), out _) && CommandLine(path) is { } line && line.StartsWith("sleep\0" + argument, StringComparison.Ordinal))
+            .Where(
+                path => int.TryParse(Path.GetFileName(path), out _)
+                    && CommandLine(path) is { } line
+                    && line.StartsWith("sleep\0" + argument, StringComparison.Ordinal))
             .Select(path => Process.GetProcessById(int.Parse(Path.GetFileName(path), System.Globalization.CultureInfo.InvariantCulture)))];
 
     private static string? CommandLine(string path)
@@ -250,7 +263,8 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     }
 
     // The clock is frozen, so a channel that closes slowly does not cause the connection to be dropped.
-    private Task<ISshTransport> ConnectPatiently() => new SshNetConnector { Clock = new FakeTimeProvider() }.ConnectAsync(fixture.Sshd.Target(), Token);
+    private Task<ISshTransport> ConnectPatiently()
+        => new SshNetConnector { Clock = new FakeTimeProvider() }.ConnectAsync(fixture.Sshd.Target(), Token);
 
     private Task<ISshTransport> Connect() => new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);
 }

@@ -26,7 +26,13 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
     public async Task Fault22_Cancelling_returns_promptly_in_every_phase_of_the_handshake(int bytes)
     {
         using StallingRelay relay = new(fixture.Sshd.Port, bytes);
-        ResolvedSshTarget target = fixture.Sshd.Target() with { Port = relay.Port, ConnectTimeout = HangGuard.Never, HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = Fingerprint() };
+        ResolvedSshTarget target = fixture.Sshd.Target() with
+        {
+            Port = relay.Port,
+            ConnectTimeout = HangGuard.Never,
+            HostKeyPolicy = EtcdHostKeyPolicy.Pinned,
+            HostKeyFingerprint = Fingerprint(),
+        };
         using CancellationTokenSource cancel = new();
         Task<ISshTransport> connecting = new SshNetConnector().ConnectAsync(target, cancel.Token);
         await relay.Stalled.Guarded();
@@ -43,7 +49,8 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
     public async Task Fault22_Cancelling_current_and_later_commands_returns_promptly_on_a_silent_host(string command, int more)
     {
         using StallingRelay relay = new(fixture.Sshd.Port, int.MaxValue);
-        ResolvedSshTarget target = fixture.Sshd.Target() with { Port = relay.Port, HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = Fingerprint() };
+        ResolvedSshTarget target =
+            fixture.Sshd.Target() with { Port = relay.Port, HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = Fingerprint() };
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(target, Token);
         using CancellationTokenSource cancel = new();
         relay.StallAfter(more);
@@ -55,12 +62,15 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
 
         // A silent host is not known to be lost, but it must not block a later cancelled command either.
         using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(200));
-        Exception? later = await Record.ExceptionAsync(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, limit.Token).Guarded());
+        Exception? later =
+            await Record.ExceptionAsync(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, limit.Token).Guarded());
         Assert.True(later is OperationCanceledException or EtcdSshException, $"{later}");
     }
 
-    private string Fingerprint() => "SHA256:" + Convert.ToBase64String(
-        System.Security.Cryptography.SHA256.HashData(Convert.FromBase64String(fixture.Sshd.PublicKey("host_ed25519").Split(' ')[1]))).TrimEnd('=');
+    private string Fingerprint()
+        => "SHA256:" + Convert.ToBase64String(
+            System.Security.Cryptography.SHA256.HashData(Convert.FromBase64String(fixture.Sshd.PublicKey("host_ed25519").Split(' ')[1])))
+            .TrimEnd('=');
 
     /// <summary>Relays between a client and a local port, and stalls after the given number of bytes from the server.</summary>
     private sealed class StallingRelay : IDisposable

@@ -46,7 +46,8 @@ public sealed class SshdLimitTests
         await using TestSshd sshd = await TestSshd.StartAsync("MaxSessions 0");
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(sshd.Target(), Token);
 
-        EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, Token));
+        EtcdSshException error =
+            await Assert.ThrowsAsync<EtcdSshException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, Token));
 
         Assert.Equal("SshChannelRefused", error.ErrorId);
         Assert.True(transport.IsOpen);
@@ -62,7 +63,8 @@ public sealed class SshdLimitTests
         await HangGuard.UntilAsync(() => File.Exists(sshd.PathOf("started")));
         using CancellationTokenSource limit = new(TimeSpan.FromMilliseconds(300));
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, limit.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => transport.ExecuteAsync("true", ReadOnlyMemory<byte>.Empty, limit.Token));
 
         Assert.False(first.IsCompleted);
         await end.CancelAsync();
@@ -99,7 +101,8 @@ public sealed class SshdLimitTests
         await using TestSshd sshd = await TestSshd.StartAsync("MaxStartups 2:50:3");
         ResolvedSshTarget target = sshd.Target();
 
-        ISshTransport[] transports = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => new RetryingSshConnector(new SshNetConnector()).ConnectAsync(target, Token)));
+        ISshTransport[] transports = await Task.WhenAll(
+            Enumerable.Range(0, 10).Select(_ => new RetryingSshConnector(new SshNetConnector()).ConnectAsync(target, Token)));
 
         Assert.All(transports, transport => Assert.True(transport.IsOpen));
         await Task.WhenAll(transports.Select(transport => transport.DisposeAsync().AsTask()));
@@ -147,7 +150,8 @@ public sealed class SshdLimitTests
     [InlineData("Not allowed at this time\r\n", "SshRateLimited", "PerSourcePenalties", true)]
     [InlineData("Exceeded MaxStartups\r\n", "SshConnectionClosed", "MaxStartups", false)]
     [InlineData("You are not welcome from 127.0.0.1.\nGo away", "SshConnectionClosed", "MaxStartups", false)]
-    public async Task The_message_of_a_host_that_closes_the_connection_is_shown_with_the_sshd_limit(string banner, string errorId, string limit, bool jumps)
+    public async Task The_message_of_a_host_that_closes_the_connection_is_shown_with_the_sshd_limit(
+        string banner, string errorId, string limit, bool jumps)
     {
         using StallingPeer peer = new(banner, close: true);
         await using TestSshd sshd = await TestSshd.StartAsync();
@@ -196,7 +200,10 @@ public sealed class SshdLimitTests
             new FakeSshConnector(_ =>
             {
                 attempts++;
-                throw new EtcdSshException(Enum.Parse<EtcdError>(errorId), "10.0.0.6:22", "", "", "") { Subject = subject == "10.0.0.6" ? target.ToString() : subject };
+                throw new EtcdSshException(Enum.Parse<EtcdError>(errorId), "10.0.0.6:22", "", "", "")
+                {
+                    Subject = subject == "10.0.0.6" ? target.ToString() : subject,
+                };
             }),
             (_, _) => Task.CompletedTask);
 

@@ -101,7 +101,8 @@ public sealed class SshTargetConfigTests
 
         Assert.Equal("ubuntu@etcd0:2222", Of(new EtcdSshTarget("etcd0")));
         Assert.Equal("other@etcd0", Of(new EtcdSshTarget("etcd0") { ConfigFile = "~/other" }));
-        Assert.Contains("04-ipa.conf:2", Assert.Throws<EtcdSshConfigException>(() => Of(new EtcdSshTarget("ipa"))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "04-ipa.conf:2", Assert.Throws<EtcdSshConfigException>(() => Of(new EtcdSshTarget("ipa"))).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -115,13 +116,16 @@ public sealed class SshTargetConfigTests
     public void Match_final_sees_the_HostName_from_a_later_block()
         => Assert.Equal(
             "/kh.good",
-            Resolve("Match final host 127.0.0.1\n UserKnownHostsFile /kh.good\nHost etcd0\n HostName 127.0.0.1", new EtcdSshTarget("etcd0")).KnownHostsFiles[0]);
+            Resolve(
+                "Match final host 127.0.0.1\n UserKnownHostsFile /kh.good\nHost etcd0\n HostName 127.0.0.1",
+                new EtcdSshTarget("etcd0")).KnownHostsFiles[0]);
 
     [Fact]
     public void An_empty_Match_exec_block_is_ignored()
         => Assert.Equal(
             "lab@etcd0",
-            Resolve("Match host * exec \"gpg-connect-agent UPDATESTARTUPTTY /bye\"\nHost etcd0\n User lab", new EtcdSshTarget("etcd0")).ToString());
+            Resolve("Match host * exec \"gpg-connect-agent UPDATESTARTUPTTY /bye\"\nHost etcd0\n User lab", new EtcdSshTarget("etcd0"))
+                .ToString());
 
     [Theory]
     [InlineData("Host other\nProxyJump jump\nProxyCommand nc")]
@@ -132,14 +136,22 @@ public sealed class SshTargetConfigTests
     [Fact]
     public void Identity_settings_of_the_SSH_configuration_apply_unless_the_target_or_topology_overrides_them()
     {
-        const string Config = "IdentityAgent ~/agent-%r\nCertificateFile ${KEYS}/lab-cert.pub\nCertificateFile /c/missing\nIdentitiesOnly yes\nIdentityFile ~/none";
+        const string Config =
+            "IdentityAgent ~/agent-%r\nCertificateFile ${KEYS}/lab-cert.pub\nCertificateFile /c/missing\n"
+            + "IdentitiesOnly yes\nIdentityFile ~/none";
 
         ResolvedSshTarget target = Resolve(Config, new EtcdSshTarget("etcd0"));
         ResolvedSshTarget own = Resolve(
-            Config, new EtcdSshTarget("etcd0") { IdentityFile = ["/keys/lab"], CertificateFile = [], IdentityAgent = "none" }, new EtcdSshSettings { IdentitiesOnly = false });
+            Config,
+            new EtcdSshTarget("etcd0") { IdentityFile = ["/keys/lab"], CertificateFile = [], IdentityAgent = "none" },
+            new EtcdSshSettings { IdentitiesOnly = false });
 
-        Assert.Equal(("/keys/lab-cert.pub", "/home/me/agent-me", true), (Assert.Single(target.CertificateFiles), target.IdentityAgent, target.IdentitiesOnly));
-        Assert.Equal(("/keys/lab", 0, null, false), (Assert.Single(own.IdentityFiles), own.CertificateFiles.Count, own.IdentityAgent, own.IdentitiesOnly));
+        Assert.Equal(
+            ("/keys/lab-cert.pub", "/home/me/agent-me", true),
+            (Assert.Single(target.CertificateFiles), target.IdentityAgent, target.IdentitiesOnly));
+        Assert.Equal(
+            ("/keys/lab", 0, null, false),
+            (Assert.Single(own.IdentityFiles), own.CertificateFiles.Count, own.IdentityAgent, own.IdentitiesOnly));
     }
 
     [Theory]
@@ -168,7 +180,8 @@ public sealed class SshTargetConfigTests
               ProxyJump ignored
             """;
 
-        ResolvedSshTarget target = Resolve(Config, new EtcdSshTarget("etcd0"), new EtcdSshSettings { UserName = "ubuntu", Port = 2222, KnownHostsFile = ["/known"] });
+        ResolvedSshTarget target = Resolve(
+            Config, new EtcdSshTarget("etcd0"), new EtcdSshSettings { UserName = "ubuntu", Port = 2222, KnownHostsFile = ["/known"] });
 
         // As in ssh, only the first hop's own ProxyJump applies. Each later hop is reached through the previous one.
         Assert.Equal(["me@first", "admin@outer.example.com:2022", "jumper@10.0.0.1"], target.JumpHosts.Select(hop => hop.ToString()));
@@ -184,7 +197,11 @@ public sealed class SshTargetConfigTests
     public void Explicit_jump_hosts_override_ProxyJump_and_ProxyCommand(string text)
     {
         Assert.Empty(Resolve(text, new EtcdSshTarget("etcd0") { JumpHost = [] }).JumpHosts);
-        Assert.Equal("me@topology", Assert.Single(Resolve("Host etcd0\n" + text, new EtcdSshTarget("etcd0"), new EtcdSshSettings { JumpHost = [new("topology")] }).JumpHosts).ToString());
+        Assert.Equal(
+            "me@topology",
+            Assert.Single(
+                Resolve("Host etcd0\n" + text, new EtcdSshTarget("etcd0"), new EtcdSshSettings { JumpHost = [new("topology")] }).JumpHosts)
+                .ToString());
     }
 
     [Theory]
@@ -201,7 +218,9 @@ public sealed class SshTargetConfigTests
     {
         EtcdSshTarget nested = new("b") { JumpHost = [new("a")] };
 
-        Assert.Equal(["me@a", "me@b", "me@c"], Resolve("", new EtcdSshTarget("etcd0") { JumpHost = [nested, new("c")] }).JumpHosts.Select(hop => hop.ToString()));
+        Assert.Equal(
+            ["me@a", "me@b", "me@c"],
+            Resolve("", new EtcdSshTarget("etcd0") { JumpHost = [nested, new("c")] }).JumpHosts.Select(hop => hop.ToString()));
         Assert.Equal("SshJumpHostNested", Assert.Throws<EtcdTopologyException>(
             () => Resolve("", new EtcdSshTarget("etcd0") { JumpHost = [new("c"), nested] })).ErrorId);
     }
@@ -235,8 +254,10 @@ public sealed class SshTargetConfigTests
         Assert.Equal("other@etcd0", Resolve(Everything, target with { ConfigFile = "~/other" }).ToString());
         Assert.Equal("me@etcd0", Resolve("nonsense", target with { ConfigFile = "none" }).ToString());
         Assert.Equal("me@etcd0", Resolve("nonsense", target with { ConfigFile = "None" }).ToString());
-        Assert.Equal("SshConfigMissing", Assert.Throws<EtcdSshConfigException>(() => Resolve("", target with { ConfigFile = "/none" })).ErrorId);
-        Assert.Equal("SshPathNotAbsolute", Assert.Throws<EtcdTopologyException>(() => Resolve("", target with { ConfigFile = "config" })).ErrorId);
+        Assert.Equal(
+            "SshConfigMissing", Assert.Throws<EtcdSshConfigException>(() => Resolve("", target with { ConfigFile = "/none" })).ErrorId);
+        Assert.Equal(
+            "SshPathNotAbsolute", Assert.Throws<EtcdTopologyException>(() => Resolve("", target with { ConfigFile = "config" })).ErrorId);
     }
 
     [Fact]
@@ -251,16 +272,21 @@ public sealed class SshTargetConfigTests
     private static ResolvedSshTarget Resolve(string text, EtcdSshTarget target, EtcdSshSettings? shared = null)
     {
         EtcdMember member = new("infra0", "10.9.9.9") { SshTarget = target };
-        return Resolver(text).Resolve(member, new EtcdTopology { Members = [member], KubernetesVersion = "v1.34.0", Ssh = shared ?? new EtcdSshSettings() });
+        return Resolver(text)
+            .Resolve(member, new EtcdTopology { Members = [member], KubernetesVersion = "v1.34.0", Ssh = shared ?? new EtcdSshSettings() });
     }
 
     private static SshTargetResolver Resolver(string text)
         => Resolver(new FakeSshConfigFiles { [Main] = text, ["/home/me/other"] = "User other" });
 
     private static SshTargetResolver Resolver(FakeSshConfigFiles files) => new(new SshEnvironment(
-        "me", "/home/me", "/etc/ssh/ssh_known_hosts", path => path is "/keys/lab" or "/keys/lab-cert.pub" or "/home/me/other" or "/home/me/keys/10.0.0.6-ubuntu-2200")
+        "me",
+        "/home/me",
+        "/etc/ssh/ssh_known_hosts",
+        path => path is "/keys/lab" or "/keys/lab-cert.pub" or "/home/me/other" or "/home/me/keys/10.0.0.6-ubuntu-2200")
     {
-        Variable = name => name switch { "SSH_AUTH_SOCK" => "/run/agent.sock", "OTHER_AGENT" => "/run/other.sock", "KEYS" => "/keys", _ => null },
+        Variable =
+            name => name switch { "SSH_AUTH_SOCK" => "/run/agent.sock", "OTHER_AGENT" => "/run/other.sock", "KEYS" => "/keys", _ => null },
         LocalUserId = "1000",
         ConfigFiles = files,
     });

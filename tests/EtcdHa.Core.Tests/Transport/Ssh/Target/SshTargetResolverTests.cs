@@ -10,7 +10,10 @@ public sealed class SshTargetResolverTests
     private const string Fingerprint = "SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU";
 
     private static readonly SshEnvironment Workstation = new(
-        "me", "/home/me", "/etc/ssh/ssh_known_hosts", path => path is "/home/me/.ssh/id_rsa" or "/home/me/.ssh/id_ed25519" or "/home/me/lab" or "/keys/lab");
+        "me",
+        "/home/me",
+        "/etc/ssh/ssh_known_hosts",
+        path => path is "/home/me/.ssh/id_rsa" or "/home/me/.ssh/id_ed25519" or "/home/me/lab" or "/keys/lab");
 
     private readonly SshTargetResolver _resolver = new(Workstation);
 
@@ -22,7 +25,9 @@ public sealed class SshTargetResolverTests
         Assert.Equal(("10.0.0.6", 22, "me"), (target.HostName, target.Port, target.UserName));
         Assert.Equal(["/home/me/.ssh/id_ed25519", "/home/me/.ssh/id_rsa"], target.IdentityFiles);
         Assert.Equal(["/home/me/.ssh/known_hosts", "/etc/ssh/ssh_known_hosts"], target.KnownHostsFiles);
-        Assert.Equal((EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30)), (target.HostKeyPolicy, target.HostKeyFingerprint, target.ConnectTimeout));
+        Assert.Equal(
+            (EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(30)),
+            (target.HostKeyPolicy, target.HostKeyFingerprint, target.ConnectTimeout));
         Assert.Equal("me@10.0.0.6", target.ToString());
     }
 
@@ -61,15 +66,19 @@ public sealed class SshTargetResolverTests
     [Fact]
     public void Settings_outside_ssh_config_come_from_the_target_then_the_topology_then_the_default()
     {
-        EtcdSshSettings shared = new() { CommandTimeout = TimeSpan.FromSeconds(9), SudoMode = EtcdSudoMode.NonInteractive, AllowWeakAlgorithms = true };
-        EtcdSshTarget named = new("host") { CommandTimeout = TimeSpan.FromSeconds(8), SudoMode = EtcdSudoMode.None, AllowWeakAlgorithms = false };
+        EtcdSshSettings shared =
+            new() { CommandTimeout = TimeSpan.FromSeconds(9), SudoMode = EtcdSudoMode.NonInteractive, AllowWeakAlgorithms = true };
+        EtcdSshTarget named =
+            new("host") { CommandTimeout = TimeSpan.FromSeconds(8), SudoMode = EtcdSudoMode.None, AllowWeakAlgorithms = false };
 
         ResolvedSshTarget bare = _resolver.Resolve(new EtcdSshTarget("host"));
         ResolvedSshTarget fromTopology = _resolver.Resolve(Member(new EtcdSshTarget("host")), Topology(shared));
         ResolvedSshTarget own = _resolver.Resolve(Member(named), Topology(shared));
 
         Assert.Equal((null, EtcdSudoMode.Auto, false), (bare.CommandTimeout, bare.SudoMode, bare.AllowWeakAlgorithms));
-        Assert.Equal((shared.CommandTimeout, EtcdSudoMode.NonInteractive, true), (fromTopology.CommandTimeout, fromTopology.SudoMode, fromTopology.AllowWeakAlgorithms));
+        Assert.Equal(
+            (shared.CommandTimeout, EtcdSudoMode.NonInteractive, true),
+            (fromTopology.CommandTimeout, fromTopology.SudoMode, fromTopology.AllowWeakAlgorithms));
         Assert.Equal((named.CommandTimeout, EtcdSudoMode.None, false), (own.CommandTimeout, own.SudoMode, own.AllowWeakAlgorithms));
     }
 
@@ -86,7 +95,8 @@ public sealed class SshTargetResolverTests
         ResolvedSshTarget own = resolver.Resolve(named with { Password = targets });
         ResolvedSshTarget jump = Assert.Single(commands.JumpHosts);
 
-        Assert.Equal(("operator", given, given, passphrase), (commands.UserName, commands.Password, commands.SudoPassword, commands.KeyPassphrase));
+        Assert.Equal(
+            ("operator", given, given, passphrase), (commands.UserName, commands.Password, commands.SudoPassword, commands.KeyPassphrase));
         Assert.Equal(("ubuntu", targets, targets), (own.UserName, own.Password, own.SudoPassword));
         Assert.Equal(("ubuntu", null, null, passphrase), (jump.UserName, jump.Password, jump.SudoPassword, jump.KeyPassphrase));
     }
@@ -145,7 +155,8 @@ public sealed class SshTargetResolverTests
     {
         EtcdSshTarget target = new("host") { HostKeyPolicy = EtcdHostKeyPolicy.Pinned, HostKeyFingerprint = fingerprint };
 
-        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => _resolver.Resolve(Member(target), Topology(new EtcdSshSettings())));
+        EtcdTopologyException error =
+            Assert.Throws<EtcdTopologyException>(() => _resolver.Resolve(Member(target), Topology(new EtcdSshSettings())));
 
         Assert.Equal("SshFingerprintInvalid", error.ErrorId);
     }

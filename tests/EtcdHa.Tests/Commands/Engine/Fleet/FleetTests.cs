@@ -11,7 +11,8 @@ namespace EtcdHa.Tests.Commands;
 internal sealed class InvokeFleetCommand : ClusterCommand
 {
     [Parameter]
-    public Func<string, IPipeline, CancellationToken, Task> Work { get; set; } = (_, _, _) => throw new InvalidOperationException("No -Work.");
+    public Func<string, IPipeline, CancellationToken, Task> Work { get; set; } =
+        (_, _, _) => throw new InvalidOperationException("No -Work.");
 
     [Parameter]
     public SwitchParameter Change { get; set; }
@@ -90,7 +91,8 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
     [Fact]
     public void Clusters_with_the_same_name_are_distinguished_by_their_address() => Assert.Equal(
         ["[m (192.0.2.1)] working", "[m (192.0.2.2)] working"],
-        Invoke("1..2 | ForEach-Object { New-EtcdTopology m=192.0.2.$_ } | Invoke-Fleet -Work $work -Verbose", (_, _, _) => Task.CompletedTask)
+        Invoke(
+            "1..2 | ForEach-Object { New-EtcdTopology m=192.0.2.$_ } | Invoke-Fleet -Work $work -Verbose", (_, _, _) => Task.CompletedTask)
             .Verbose.Order());
 
     [Theory]
@@ -112,7 +114,8 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
 
         Assert.Equal(
             ["[c1]", "[c2]", "[c3]", "[c4]"],
-            Session.Host.Questions.Concat(Session.Host.Lines).Select(text => text.Substring(text.IndexOf('[', StringComparison.Ordinal), 4)));
+            Session.Host.Questions.Concat(Session.Host.Lines)
+                .Select(text => text.Substring(text.IndexOf('[', StringComparison.Ordinal), 4)));
     }
 
     [Theory]
@@ -130,8 +133,10 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
 
         string[] all = ["c1", "c2", "c3", "c4"];
         Assert.Equal(all[..reached], _changed.Order());
-        Assert.Equal([.. Enumerable.Repeat("MemberRequired", reached), .. Enumerable.Repeat("ClusterSkipped", 4 - reached)], result.ErrorIds);
-        Assert.Equal(all[reached..], result.Errors.Skip(reached).Select(error => Assert.IsType<EtcdTopology>(error.TargetObject).ToString()));
+        Assert.Equal(
+            [.. Enumerable.Repeat("MemberRequired", reached), .. Enumerable.Repeat("ClusterSkipped", 4 - reached)], result.ErrorIds);
+        Assert.Equal(
+            all[reached..], result.Errors.Skip(reached).Select(error => Assert.IsType<EtcdTopology>(error.TargetObject).ToString()));
     }
 
     [Theory]
@@ -140,7 +145,8 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
     [InlineData("$ErrorActionPreference = 'Stop'; ", "", true)]
     public void A_failure_lets_a_change_in_progress_finish(string preference, string options, bool stops)
     {
-        string script = $"$done = [Collections.ArrayList]::new(); {preference}{Command} -Change {options} | ForEach-Object {{ $null = $done.Add($_) }}";
+        string script =
+            $"$done = [Collections.ArrayList]::new(); {preference}{Command} -Change {options} | ForEach-Object {{ $null = $done.Add($_) }}";
         ScriptResult result = Invoke(script, async (name, pipeline, token) =>
         {
             if (name == "c2")
@@ -172,27 +178,28 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
     public void A_later_command_cannot_end_the_pipeline_during_a_change()
     {
         bool hasFinished = false;
-        ScriptResult result = Invoke(Command + "-Change -ClusterThrottleLimit 2 -FailureLimit 2 | Select-Object -First 1", async (name, pipeline, token) =>
-        {
-            pipeline.WriteObject(name);
-            if (name == "c2")
+        ScriptResult result = Invoke(
+            Command + "-Change -ClusterThrottleLimit 2 -FailureLimit 2 | Select-Object -First 1", async (name, pipeline, token) =>
             {
-                await ChangeAsync(name, pipeline);
-                Open("changing");
+                pipeline.WriteObject(name);
+                if (name == "c2")
+                {
+                    await ChangeAsync(name, pipeline);
+                    Open("changing");
 
-                // c3 starts only after c1 has finished.
-                await Passed("c3");
-                await pipeline.CallAsync("Write-Output", "");
-                hasFinished = !token.IsCancellationRequested;
-            }
-            else if (name == "c1")
-            {
-                await pipeline.ShouldProcessAsync("plan", "plan?", "plan");
-                await Passed("changing");
-            }
+                    // c3 starts only after c1 has finished.
+                    await Passed("c3");
+                    await pipeline.CallAsync("Write-Output", "");
+                    hasFinished = !token.IsCancellationRequested;
+                }
+                else if (name == "c1")
+                {
+                    await pipeline.ShouldProcessAsync("plan", "plan?", "plan");
+                    await Passed("changing");
+                }
 
-            Open(name);
-        });
+                Open(name);
+            });
 
         Assert.Equal(["c1"], result.As<string>());
         Assert.True(hasFinished);
@@ -265,7 +272,8 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
         ScriptResult result = Session.Invoke(Clusters + " | Install-EtcdKubeletService -Verbose");
 
         Assert.Equal(3, result.ErrorIds.Count(id => id == "ClusterSkipped"));
-        Assert.Equal(["[c1]"], result.Verbose.Where(text => text.Contains("connecting", StringComparison.Ordinal)).Select(text => text[..4]));
+        Assert.Equal(
+            ["[c1]"], result.Verbose.Where(text => text.Contains("connecting", StringComparison.Ordinal)).Select(text => text[..4]));
     }
 
     private static EtcdTopologyException Failure() => new(EtcdError.MemberRequired, "cluster");
@@ -282,7 +290,8 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
 
     private Task Passed(string gate) => Gate(gate).Task.Guarded();
 
-    private void SetWork(Func<string, IPipeline, CancellationToken, Task> work) => Session.Runspace.SessionStateProxy.SetVariable("work", work);
+    private void SetWork(Func<string, IPipeline, CancellationToken, Task> work)
+        => Session.Runspace.SessionStateProxy.SetVariable("work", work);
 
     private ScriptResult Invoke(string script, Func<string, IPipeline, CancellationToken, Task> work)
     {
