@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
-using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 

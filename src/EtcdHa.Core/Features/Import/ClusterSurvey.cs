@@ -1,11 +1,9 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Transport.Ssh.Jump;
 
 namespace EtcdHa.Core.Features.Import;

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;

@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.EtcdError;
 
 namespace EtcdHa.Core.Features.Status;

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Configuration.Releases;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
