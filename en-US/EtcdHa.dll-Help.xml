@@ -88,42 +88,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -158,6 +122,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -262,42 +250,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -332,6 +284,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -431,42 +407,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -502,6 +442,30 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -513,18 +477,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -569,7 +521,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -616,7 +568,7 @@
       <command:verb>Backup</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Creates a verified backup of a running cluster: a snapshot and the configuration that a restore needs.</maml:para>
+        <maml:para>Creates a verified backup of a running cluster's data and configuration.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -687,42 +639,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -757,6 +673,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -862,42 +814,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -932,6 +848,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -1031,42 +983,6 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -1101,6 +1017,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -1343,42 +1295,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -1413,6 +1329,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -1536,42 +1488,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -1607,6 +1523,42 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -1618,18 +1570,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -1674,7 +1614,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -1758,59 +1698,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -1845,6 +1732,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -1908,59 +1831,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StaleData</maml:name>
-          <maml:description>
-            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
-          </maml:description>
-          <command:parameterValueGroup>
-            <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">MoveAside</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Adopt</command:parameterValue>
-          </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdStaleData</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>Refuse</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -1995,6 +1865,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -2060,54 +1966,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StaleData</maml:name>
-        <maml:description>
-          <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdStaleData</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Refuse</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -2142,6 +2000,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -2311,42 +2205,6 @@
           <dev:defaultValue>1</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -2381,6 +2239,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -2468,42 +2362,6 @@
           <dev:defaultValue>1</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -2538,6 +2396,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -2625,42 +2519,6 @@
         <dev:defaultValue>1</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -2695,6 +2553,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -2830,7 +2724,7 @@
       <command:verb>Copy</command:verb>
       <command:noun>EtcdClientFiles</command:noun>
       <maml:description>
-        <maml:para>Copies the etcd CA certificate and the API server's client certificate and key to control plane hosts.</maml:para>
+        <maml:para>Copies the etcd CA and the API server's client certificate and key to control plane hosts.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -2892,42 +2786,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -2962,6 +2820,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -3060,42 +2954,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -3130,6 +2988,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -3229,42 +3123,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -3300,6 +3158,42 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
@@ -3323,18 +3217,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -3430,7 +3312,7 @@
       <command:verb>Copy</command:verb>
       <command:noun>EtcdMemberFiles</command:noun>
       <maml:description>
-        <maml:para>Copies every member's kubeadm configuration and certificates from the staging folder to its host.</maml:para>
+        <maml:para>Copies each member's staged kubeadm configuration and certificates to its host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -3492,42 +3374,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -3562,6 +3408,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -3661,42 +3543,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -3731,6 +3577,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -3866,7 +3748,7 @@
       <command:verb>Export</command:verb>
       <command:noun>EtcdStatus</command:noun>
       <maml:description>
-        <maml:para>Exports the status of clusters as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</maml:para>
+        <maml:para>Exports cluster status as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -4393,7 +4275,7 @@
       <command:verb>Format</command:verb>
       <command:noun>EtcdHealth</command:noun>
       <maml:description>
-        <maml:para>Converts health check results into the text and exit code that etcdctl would produce, for scripts that expect etcdctl.</maml:para>
+        <maml:para>Converts health check results into the text and exit code of etcdctl. Use it in scripts that expect etcdctl.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -4572,7 +4454,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdBackup</command:noun>
       <maml:description>
-        <maml:para>Lists the backups in a folder, newest first, and shows each backup's cluster and whether it is verified and complete.</maml:para>
+        <maml:para>Lists the backups in a folder, newest first. Shows each backup's cluster, and whether it is verified and complete.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -4684,7 +4566,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdBackupSchedule</command:noun>
       <maml:description>
-        <maml:para>Gets the status of scheduled backups: the last backup, the next backup, and the reason for any failure.</maml:para>
+        <maml:para>Gets the status of scheduled backups. Shows the last backup, the next backup, and the reason for any failure.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -4707,42 +4589,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -4780,6 +4626,30 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -4806,42 +4676,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -4879,6 +4713,30 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -4890,18 +4748,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -5030,42 +4876,6 @@
           <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -5100,6 +4910,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -5176,42 +5022,6 @@
           <dev:defaultValue>30s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -5246,6 +5056,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -5323,42 +5169,6 @@
         <dev:defaultValue>30s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -5393,6 +5203,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -5517,7 +5363,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Gets the health and status of one or more clusters: members, quorum, database, certificates, backups and advisories.</maml:para>
+        <maml:para>Gets the health and status of one or more clusters. The status covers members, quorum, database, certificates, backups and advisories.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -5604,18 +5450,6 @@
           <dev:defaultValue>32</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -5650,6 +5484,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -5737,18 +5583,6 @@
           <dev:defaultValue>32</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -5783,6 +5617,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -5884,18 +5730,6 @@
         <dev:defaultValue>32</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -5931,6 +5765,18 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -5942,18 +5788,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -6353,7 +6187,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdMember</command:noun>
       <maml:description>
-        <maml:para>Lists the members of a running cluster, shows the state of each member, and names the cmdlet that fixes each problem.</maml:para>
+        <maml:para>Lists the members of a running cluster and their state. Names the cmdlet that fixes each problem.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -6376,42 +6210,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -6448,6 +6246,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -6489,42 +6323,6 @@
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -6559,6 +6357,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -6872,7 +6706,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdPlan</command:noun>
       <maml:description>
-        <maml:para>Previews every change that installing the etcd cluster would make on the workstation and on the hosts.</maml:para>
+        <maml:para>Previews every change that an installation would make on the workstation and on the hosts.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -6915,42 +6749,6 @@
           <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -6985,6 +6783,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -7038,42 +6872,6 @@
         <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -7108,6 +6906,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -7215,7 +7049,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdRecoveryOption</command:noun>
       <maml:description>
-        <maml:para>Lists the disaster recovery options for a cluster that has lost members or its quorum, and shows which data each option would lose.</maml:para>
+        <maml:para>Lists the disaster recovery options for a cluster that has lost members or its quorum. Shows which data each option would lose.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -7252,42 +7086,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -7322,6 +7120,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -7363,42 +7197,6 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -7434,6 +7232,42 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -7445,18 +7279,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -7540,7 +7362,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdRunJournal</command:noun>
       <maml:description>
-        <maml:para>Gets the history of EtcdHa commands that changed the hosts, including commands that are running or were interrupted.</maml:para>
+        <maml:para>Gets the history of the commands that changed the hosts, including unfinished ones.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -7578,42 +7400,6 @@
           <dev:defaultValue>all</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -7648,6 +7434,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -7701,42 +7523,6 @@
         <dev:defaultValue>all</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -7771,6 +7557,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -7827,7 +7649,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One execution ("run") of a cmdlet on a cluster, as recorded in the journal of a host or of the workstation.</maml:para>
+          <maml:para>One run of a cmdlet, as recorded in the journal of a host or of the workstation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8470,7 +8292,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>A member's certificate that was signed by an external CA and then imported. Each member needs four certificates. Import-EtcdCertificate returns this type while some of the four are still missing. Once the member has all four, the cmdlet returns an EtcdCertificateSet instead.</maml:para>
+          <maml:para>An imported certificate of a member, signed by an external CA. Import-EtcdCertificate returns this type until the member has all four certificates, and then an EtcdCertificateSet.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8761,7 +8583,7 @@
       <command:verb>Import</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Takes over an existing cluster by creating its topology and staging folder, without changing any host.</maml:para>
+        <maml:para>Takes over an existing cluster by creating its topology and staging folder. No host is changed.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -9761,42 +9583,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -9831,6 +9617,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -9966,42 +9788,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -10036,6 +9822,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -10116,7 +9938,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -10205,42 +10027,6 @@
           <dev:defaultValue>10m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -10275,6 +10061,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -10350,42 +10172,6 @@
         <dev:defaultValue>10m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -10420,6 +10206,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -10620,42 +10442,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -10690,6 +10476,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -10789,42 +10611,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -10859,6 +10645,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -11087,42 +10909,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -11157,6 +10943,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -11280,42 +11102,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -11350,6 +11136,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -11485,7 +11307,7 @@
       <command:verb>Measure</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Measures disk latency, network latency and other performance metrics, and compares them with etcd's recommended limits.</maml:para>
+        <maml:para>Compares disk latency, network latency and other metrics with etcd's recommended limits.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -11523,42 +11345,6 @@
           <dev:defaultValue>0s</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -11593,6 +11379,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -11646,42 +11456,6 @@
         <dev:defaultValue>0s</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -11716,6 +11490,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -11827,7 +11625,7 @@
       <command:verb>Move</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Migrates stacked etcd, or etcd that runs under systemd, to new hosts while Kubernetes keeps running.</maml:para>
+        <maml:para>Migrates stacked or systemd-managed etcd to new hosts while Kubernetes keeps running.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -11912,42 +11710,6 @@
           <dev:defaultValue>10m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -11982,6 +11744,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -12080,42 +11866,6 @@
           <dev:defaultValue>4m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -12150,6 +11900,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -12273,42 +12047,6 @@
         <dev:defaultValue>10m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -12344,6 +12082,30 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -12355,18 +12117,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -12411,7 +12161,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12502,42 +12252,6 @@
           <dev:defaultValue>the most up-to-date member</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -12572,6 +12286,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -12635,42 +12385,6 @@
         <dev:defaultValue>the most up-to-date member</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -12706,6 +12420,42 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -12717,18 +12467,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -12899,18 +12637,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -15232,7 +14958,7 @@
       <command:verb>New</command:verb>
       <command:noun>EtcdStaticPodManifest</command:noun>
       <maml:description>
-        <maml:para>Writes each member's etcd static pod manifest to the staging folder, without connecting to any host.</maml:para>
+        <maml:para>Writes each member's etcd static pod manifest to the staging folder. No host is contacted.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -15861,7 +15587,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Ssh</maml:name>
           <maml:description>
-            <maml:para>The default SSH settings for all hosts, as a hashtable of New-EtcdSshTarget parameters, such as @{ UserName = 'ubuntu'; JumpHost = 'bastion' }. A member's SSH target overrides them.</maml:para>
+            <maml:para>The default SSH settings for all hosts, as a hashtable of New-EtcdSshTarget parameters, such as @{ UserName = 'ubuntu'; JumpHost = 'bastion' }. Use this parameter for the settings that have no parameter of their own: CertificateFile, IdentitiesOnly, IdentityAgent, ConnectTimeout, CommandTimeout, SudoMode and AllowWeakAlgorithms. A parameter such as -SshUser overrides the same setting in the hashtable. A member's SSH target overrides both.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdSshSettings</command:parameterValue>
           <dev:type>
@@ -16359,7 +16085,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Ssh</maml:name>
           <maml:description>
-            <maml:para>The default SSH settings for all hosts, as a hashtable of New-EtcdSshTarget parameters, such as @{ UserName = 'ubuntu'; JumpHost = 'bastion' }. A member's SSH target overrides them.</maml:para>
+            <maml:para>The default SSH settings for all hosts, as a hashtable of New-EtcdSshTarget parameters, such as @{ UserName = 'ubuntu'; JumpHost = 'bastion' }. Use this parameter for the settings that have no parameter of their own: CertificateFile, IdentitiesOnly, IdentityAgent, ConnectTimeout, CommandTimeout, SudoMode and AllowWeakAlgorithms. A parameter such as -SshUser overrides the same setting in the hashtable. A member's SSH target overrides both.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdSshSettings</command:parameterValue>
           <dev:type>
@@ -16859,7 +16585,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Ssh</maml:name>
         <maml:description>
-          <maml:para>The default SSH settings for all hosts, as a hashtable of New-EtcdSshTarget parameters, such as @{ UserName = 'ubuntu'; JumpHost = 'bastion' }. A member's SSH target overrides them.</maml:para>
+          <maml:para>The default SSH settings for all hosts, as a hashtable of New-EtcdSshTarget parameters, such as @{ UserName = 'ubuntu'; JumpHost = 'bastion' }. Use this parameter for the settings that have no parameter of their own: CertificateFile, IdentitiesOnly, IdentityAgent, ConnectTimeout, CommandTimeout, SudoMode and AllowWeakAlgorithms. A parameter such as -SshUser overrides the same setting in the hashtable. A member's SSH target overrides both.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdSshSettings</command:parameterValue>
         <dev:type>
@@ -16917,42 +16643,6 @@
         <dev:defaultValue>~/.ssh/id_ed25519, id_ecdsa, id_rsa</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CertificateFile</maml:name>
-        <maml:description>
-          <maml:para>The OpenSSH user certificate files. You do not need to list a certificate that is stored next to its private key as KEYFILE-cert.pub, because such a certificate is tried automatically.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>IdentitiesOnly</maml:name>
-        <maml:description>
-          <maml:para>Logs in only with the configured identity files and SSH certificates, instead of trying every key in the SSH agent. Use this switch for hosts that disconnect after a few rejected keys.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>IdentityAgent</maml:name>
-        <maml:description>
-          <maml:para>The SSH agent to use: the path of its socket, none for no agent, or SSH_AUTH_SOCK for the socket in that environment variable.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>SSH_AUTH_SOCK; on Windows, the OpenSSH agent</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KnownHostsFile</maml:name>
         <maml:description>
           <maml:para>The known_hosts files for every host that has no known_hosts files in its own SSH settings. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</maml:para>
@@ -16976,42 +16666,6 @@
         </dev:type>
         <dev:defaultValue>Strict</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ConnectTimeout</maml:name>
-        <maml:description>
-          <maml:para>The time limit for connecting and logging in over SSH. A host's own SSH settings can override this limit. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-        <dev:type>
-          <maml:name>TimeSpan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>30s</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CommandTimeout</maml:name>
-        <maml:description>
-          <maml:para>The time limit for one command on a host. By default, the limit depends on the command. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-        <dev:type>
-          <maml:name>TimeSpan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoMode</maml:name>
-        <maml:description>
-          <maml:para>Specifies how commands get root privileges on the hosts. With NonInteractive, commands run with sudo -n. With Password, the sudo password is sent to sudo. With None, sudo is not used. With Auto, sudo is used only if the SSH user is not root. Auto sends the sudo password if you gave one and sudo requires it, and uses sudo -n in all other cases.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdSudoMode</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdSudoMode</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>Auto</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>JumpHost</maml:name>
         <maml:description>
@@ -17023,18 +16677,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowWeakAlgorithms</maml:name>
-        <maml:description>
-          <maml:para>Allows the weak SSH algorithms SHA-1, CBC and 3DES, for hosts that support nothing stronger. These algorithms are offered with the lowest priority. A warning appears if a connection uses one of them.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -17211,42 +16853,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -17281,6 +16887,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -17416,42 +17058,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -17486,6 +17092,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -17566,7 +17208,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17793,7 +17435,7 @@
       <command:verb>Register</command:verb>
       <command:noun>EtcdBackupSchedule</command:noun>
       <maml:description>
-        <maml:para>Schedules automatic backups on the hosts of a running cluster, with a systemd timer on each host.</maml:para>
+        <maml:para>Schedules automatic backups of a running cluster, with a systemd timer on each host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -17931,42 +17573,6 @@
           <dev:defaultValue>from the topology</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -18001,6 +17607,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -18172,42 +17814,6 @@
         <dev:defaultValue>from the topology</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -18242,6 +17848,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -18322,7 +17964,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18730,42 +18372,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -18800,6 +18406,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -18899,42 +18541,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -18969,6 +18575,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -19049,7 +18691,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19500,42 +19142,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -19570,6 +19176,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -19717,42 +19359,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -19787,6 +19393,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -19867,7 +19509,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19970,42 +19612,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -20040,6 +19646,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -20127,42 +19769,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -20197,6 +19803,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -20277,7 +19919,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20328,11 +19970,12 @@
       <command:verb>Restore</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Restores a cluster from a backup or a surviving member, rolls back a running cluster, or creates a copy for a drill.</maml:para>
+        <maml:para>Restores a cluster from a backup or a surviving member. Also rolls back a running cluster, or creates a copy for a drill.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
       <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</maml:para>
+      <maml:para>The cmdlet has five jobs, and the syntax shows the parameters of each. By default, it restores a cluster that has lost its quorum. With -Rollback, it replaces the data of a running cluster. With -SingleMember, it brings back the only survivor. With -Destination instead of a topology, it rebuilds a cluster from a backup alone. With -CopyName, it creates a copy for a drill.</maml:para>
       <maml:para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
       <maml:para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath. Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</maml:para>
       <maml:para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed with gzip, zstd or zip.</maml:para>
@@ -20384,17 +20027,6 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Rollback</maml:name>
-          <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
           <maml:description>
@@ -20406,30 +20038,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CopyName</maml:name>
-          <maml:description>
-            <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Destination</maml:name>
-          <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
@@ -20513,42 +20121,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -20583,6 +20155,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -20657,16 +20253,459 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Rollback</maml:name>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
           <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CopyName</maml:name>
+          <maml:description>
+            <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Destination</maml:name>
+          <maml:description>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SnapshotPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CopyName</maml:name>
+          <maml:description>
+            <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Destination</maml:name>
+          <maml:description>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+          <maml:name>Backup</maml:name>
+          <maml:description>
+            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdBackup</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Destination</maml:name>
+          <maml:description>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
@@ -20681,9 +20720,9 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CopyName</maml:name>
+          <maml:name>CaKeyPath</maml:name>
           <maml:description>
-            <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20691,6 +20730,875 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SnapshotPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Destination</maml:name>
+          <maml:description>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+          <maml:name>Backup</maml:name>
+          <maml:description>
+            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdBackup</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FromMember</maml:name>
+          <maml:description>
+            <maml:para>The surviving member whose data is restored on all members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+          <maml:name>Backup</maml:name>
+          <maml:description>
+            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdBackup</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Rollback</maml:name>
+          <maml:description>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
@@ -20786,42 +21694,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -20856,6 +21728,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -20930,7 +21826,7 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Rollback</maml:name>
           <maml:description>
             <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
@@ -20940,29 +21836,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SingleMember</maml:name>
-          <maml:description>
-            <maml:para>Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members whose hosts are unreachable with -LostMember.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Address</maml:name>
-          <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
@@ -21024,6 +21897,42 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
             <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
@@ -21036,18 +21945,6 @@
           <dev:defaultValue>16</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>FailureLimit</maml:name>
           <maml:description>
             <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
@@ -21058,6 +21955,183 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SnapshotPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Rollback</maml:name>
+          <maml:description>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Destination</maml:name>
+          <maml:description>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowMissingEncryptionKey</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -21094,6 +22168,233 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FromMember</maml:name>
+          <maml:description>
+            <maml:para>The surviving member whose data is restored on all members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SingleMember</maml:name>
+          <maml:description>
+            <maml:para>Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members whose hosts are unreachable with -LostMember.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaKeyPath</maml:name>
+          <maml:description>
+            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostMember</maml:name>
+          <maml:description>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -21192,7 +22493,7 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Rollback</maml:name>
         <maml:description>
           <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
@@ -21204,7 +22505,7 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SingleMember</maml:name>
         <maml:description>
           <maml:para>Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members whose hosts are unreachable with -LostMember.</maml:para>
@@ -21216,6 +22517,18 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CopyName</maml:name>
+        <maml:description>
+          <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
         <maml:description>
@@ -21224,18 +22537,6 @@
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
           <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CopyName</maml:name>
-        <maml:description>
-          <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -21337,42 +22638,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -21408,6 +22673,30 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -21419,18 +22708,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -21484,7 +22761,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -21671,42 +22948,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -21741,6 +22982,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -21856,42 +23133,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -21926,6 +23167,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -22049,42 +23326,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -22119,6 +23360,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -22199,7 +23476,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -22291,42 +23568,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -22361,6 +23602,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -22436,42 +23713,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -22506,6 +23747,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -22586,7 +23863,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -22678,42 +23955,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -22748,6 +23989,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -22835,42 +24112,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -22905,6 +24146,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -22985,7 +24262,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -23028,7 +24305,7 @@
       <command:verb>Test</command:verb>
       <command:noun>EtcdClusterHealth</command:noun>
       <maml:description>
-        <maml:para>Checks the health of every etcd endpoint, like the commands 'etcdctl endpoint health' and 'etcdctl endpoint status'.</maml:para>
+        <maml:para>Checks the health of every etcd endpoint. The checks are those of 'etcdctl endpoint health' and 'etcdctl endpoint status'.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -23784,42 +25061,6 @@
           <dev:defaultValue>the control plane's ConfigMap</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -23854,6 +25095,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -23918,42 +25195,6 @@
           <dev:defaultValue>the control plane's ConfigMap</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -23988,6 +25229,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -24053,42 +25330,6 @@
         <dev:defaultValue>the control plane's ConfigMap</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -24123,6 +25364,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -24167,7 +25444,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One result of comparing the etcd endpoints of a Kubernetes control plane with the topology's members. The object describes either a configured endpoint, or a member that is missing from the configuration. The object has no Member property, so piping it to another cmdlet selects the whole cluster instead of one member.</maml:para>
+          <maml:para>An etcd endpoint in a control plane's configuration, or a member that is missing from it. This type has no Member property, so piping it to another cmdlet selects the whole cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -24312,30 +25589,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -24370,6 +25623,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -24466,30 +25743,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -24524,6 +25777,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -24625,30 +25902,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -24683,6 +25936,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -24831,42 +26108,6 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -24901,6 +26142,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -24953,42 +26230,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -25023,6 +26264,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -25076,42 +26353,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -25146,6 +26387,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -25202,7 +26479,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of checking one file or directory on a host. The kubeadm HA etcd guide lists the files that each host should have.</maml:para>
+          <maml:para>The result of checking one file or directory on a host against the kubeadm guide's list.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -25311,42 +26588,6 @@
           <dev:defaultValue>Restart</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -25381,6 +26622,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -25453,42 +26718,6 @@
           <dev:defaultValue>Restart</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -25523,6 +26752,30 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -25588,42 +26841,6 @@
         <dev:defaultValue>Restart</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -25658,6 +26875,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -25714,7 +26955,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The quorum guard's decision on whether an action on a running cluster is safe, with the member counts behind the decision.</maml:para>
+          <maml:para>The quorum guard's decision on an action, with the member counts behind it.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -26269,42 +27510,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -26339,6 +27544,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -26414,42 +27655,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -26485,6 +27690,42 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -26496,18 +27737,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -26552,7 +27781,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26653,42 +27882,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -26723,6 +27916,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -26810,42 +28039,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -26880,6 +28073,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -26960,7 +28189,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27011,7 +28240,7 @@
       <command:verb>Unlock</command:verb>
       <command:noun>EtcdHost</command:noun>
       <maml:description>
-        <maml:para>Forcibly releases the lock that an EtcdHa command holds on a host, so that another command can change the host.</maml:para>
+        <maml:para>Breaks an EtcdHa command's lock on a host, so that another command can change the host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -27044,42 +28273,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -27116,6 +28309,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -27191,42 +28420,6 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -27261,6 +28454,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -27341,7 +28570,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One execution ("run") of a cmdlet on a cluster, as recorded in the journal of a host or of the workstation.</maml:para>
+          <maml:para>One run of a cmdlet, as recorded in the journal of a host or of the workstation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27605,42 +28834,6 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -27675,6 +28868,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -27726,42 +28955,6 @@
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -27797,6 +28990,42 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -27808,18 +29037,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -27864,7 +29081,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27911,7 +29128,7 @@
       <command:verb>Update</command:verb>
       <command:noun>EtcdCertificate</command:noun>
       <maml:description>
-        <maml:para>Renews expiring or expired certificates of a cluster, one member at a time, without a restart.</maml:para>
+        <maml:para>Renews expiring or expired certificates, one member at a time, without a restart.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -28007,42 +29224,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -28077,6 +29258,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
@@ -28200,42 +29417,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -28270,6 +29451,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
@@ -28350,7 +29567,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -28535,42 +29752,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -28605,6 +29786,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -28691,42 +29908,6 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -28761,6 +29942,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -28896,42 +30113,6 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -28967,6 +30148,42 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -28978,18 +30195,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -29034,7 +30239,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -29093,7 +30298,7 @@
       <command:verb>Update</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Upgrades or downgrades etcd one member at a time, or performs a rollback of an unfinished upgrade (-Undo).</maml:para>
+        <maml:para>Upgrades or downgrades etcd, one member at a time. With -Undo, performs a rollback of an unfinished upgrade.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -29212,42 +30417,6 @@
           <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -29282,6 +30451,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -29431,42 +30636,6 @@
           <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -29501,6 +30670,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -29615,42 +30820,6 @@
           <dev:defaultValue>Refuse</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -29685,6 +30854,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -29844,42 +31049,6 @@
         <dev:defaultValue>Refuse</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -29915,6 +31084,42 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -29926,18 +31131,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -29982,7 +31175,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -30057,7 +31250,7 @@
       <command:verb>Update</command:verb>
       <command:noun>EtcdExternalConfig</command:noun>
       <maml:description>
-        <maml:para>Updates the etcd endpoints of the API servers after an etcd member was added, removed or moved.</maml:para>
+        <maml:para>Updates the etcd endpoints of the API servers after a member was added, removed or moved.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -30132,42 +31325,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -30202,6 +31359,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
@@ -30301,42 +31494,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
           <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -30371,6 +31528,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -30439,7 +31632,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>

@@ -4,6 +4,7 @@ namespace EtcdHa.HelpBuilder;
 
 /// <summary>A Markdown page of the documentation.</summary>
 /// <param name="Path">The path from the root of the repository, with forward slashes.</param>
+/// <param name="Markdown">The text, with line feeds.</param>
 internal sealed partial record DocPage(string Path, string Markdown)
 {
     /// <summary>

@@ -36,7 +36,7 @@ public sealed partial class ShellTextTests
         {
             "backup",
             BackupScript.For(
-                Samples.Guide() with { DataDirectory = Hostile, CertificatesDirectory = Hostile }, Samples.Guide().Members[0], new()),
+                Samples.Guide() with { DataDirectory = Hostile, CertificatesDirectory = Hostile }, Samples.Guide().Members[0], new())
         },
         { "lock", HostLockScript.Wrap(Run(), false, Hostile, Hostile, [Hostile], "true\n") },
         { "lock taken", HostLockScript.Acquire(Run(), true) },

@@ -67,7 +67,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
                 foreach (bool hostsReturn in state.Hosts.All(h => h.IsReachable) ? [true] : (bool[])[true, false])
                 {
                     trace.Clear();
-                    commands = Follow(state, facts, hostsReturn, known, trace);
+                    int commands = Follow(state, facts, hostsReturn, known, trace);
                     Assert.True(commands <= maxCommands, $"the advice needs {commands} commands");
                     longest = Math.Max(longest, commands);
                 }

@@ -16,7 +16,7 @@ public sealed class TopologySchemaTests
         => Assert.True(MetaSchemas.Draft202012.Evaluate(JsonNode.Parse(TopologyFile.Schema)).IsValid);
 
     [Fact]
-    public void The_schema_accepts_a_written_topology() => Assert.True(IsValid(TopologyFile.Write(Samples.Page())));
+    public void The_schema_accepts_a_written_topology() => Assert.True(IsValid(TopologyFile.Write(Samples.Guide())));
 
     [Theory]
     [InlineData("dataDri: /data")]
@@ -24,7 +24,7 @@ public sealed class TopologySchemaTests
     [InlineData("clientPort: '2379'")]
     [InlineData("ssh: {sudoMode: sudo}")]
     public void The_schema_rejects_an_unknown_field_or_an_invalid_value(string line)
-        => Assert.False(IsValid($"{TopologyFile.Write(Samples.Page())}{line}\n"));
+        => Assert.False(IsValid($"{TopologyFile.Write(Samples.Guide())}{line}\n"));
 
     [Fact]
     public void The_schema_lists_and_describes_every_field_of_the_reader()

@@ -74,19 +74,19 @@ public sealed class ClusterStatusTests
             "certificate",
             Health with { CertificateNotAfter = Now.AddDays(29) },
             Degraded,
-            "a certificate expires on 2027-01-21 08:00:00 UTC",
+            "a certificate expires on 2027-01-21 08:00:00 UTC"
         },
         {
             "alarms not read",
             Health with { Healthy = false, Error = "Unable to fetch the alarm list" },
             Degraded,
-            "infra0: alarms and the database size were not checked: Unable to fetch the alarm list",
+            "infra0: alarms and the database size were not checked: Unable to fetch the alarm list"
         },
         {
             "no status",
             Health with { MemberId = null },
             Degraded,
-            "infra0: alarms and the database size were not checked: the member did not return its status",
+            "infra0: alarms and the database size were not checked: the member did not return its status"
         },
     };
 

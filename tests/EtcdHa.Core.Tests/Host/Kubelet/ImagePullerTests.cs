@@ -31,13 +31,13 @@ public sealed class ImagePullerTests : IDisposable
             "--runtime-endpoint unix:///var/run/containerd/containerd.sock "
                 + "--image-endpoint unix:///var/run/containerd/containerd.sock images -q --no-trunc IMAGE",
             "--runtime-endpoint unix:///var/run/containerd/containerd.sock "
-                + "--image-endpoint unix:///var/run/containerd/containerd.sock pull IMAGE",
+                + "--image-endpoint unix:///var/run/containerd/containerd.sock pull IMAGE"
         },
         {
             "ctr",
             "containerd/containerd.sock",
             "-a /var/run/containerd/containerd.sock -n k8s.io images ls name==IMAGE",
-            "-a /var/run/containerd/containerd.sock -n k8s.io images pull IMAGE",
+            "-a /var/run/containerd/containerd.sock -n k8s.io images pull IMAGE"
         },
         { "podman", "crio/crio.sock", "image inspect --format {{.Digest}} IMAGE", "pull IMAGE" },
         { "docker", "cri-dockerd.sock", "image inspect --format {{range .RepoDigests}}{{.}} {{end}}{{.Id}} IMAGE", "pull IMAGE" },

@@ -26,7 +26,7 @@ public sealed class WhatIfTests : CommandTest
         {
             "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key",
             "etcd-staging",
-            "Import the certificate authority",
+            "Import the certificate authority"
         },
         { "Protect-EtcdSnapshot ./other/pki/etcd/ca.crt -CertificatePath ./other/pki/etcd/ca.crt", "ca.crt.cms", "Encrypt the snapshot" },
         { "Unprotect-EtcdSnapshot ./other/pki/etcd/ca.crt -KeyPath ./other/pki/etcd/ca.key", "ca.crt.db", "Decrypt the snapshot" },
