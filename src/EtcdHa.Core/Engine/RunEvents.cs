@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using EtcdHa.Core.Cluster.Diagnosis;
 
 namespace EtcdHa.Core.Engine;
 
@@ -10,6 +11,9 @@ internal record RunEvents
     public static RunEvents Silent { get; } = new();
     public Action<string> Verbose { get; init; } = _ => { };
     public Action<string> Warning { get; init; } = _ => { };
+
+    /// <summary>Receives the command that a warning leads to. The cmdlet shows it at its end, unless it would then be refused.</summary>
+    public Action<FollowUp> Recommend { get; init; } = _ => { };
 
     /// <summary>Receives a message that the operator should read, but that is not a warning.</summary>
     public Action<string> Notice { get; init; } = _ => { };
@@ -30,6 +34,12 @@ internal record RunEvents
     public Action<object> Detail { get; init; } = _ => { };
 
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
+
+    public void Warn(string text, FollowUp followUp)
+    {
+        Warning(text);
+        Recommend(followUp);
+    }
 
     /// <summary>Reports to <see cref="HostFailed"/> that a member was not changed, because the work on another member failed.</summary>
     public void ReportSkipped(EtcdMember member, EtcdMember failed)

@@ -63,7 +63,10 @@ internal sealed record EtcdStart(string Activity)
         {
             // A member that has data may be on a host that is still booting.
             string log = KubeletJournal.Excerpt(string.Join('\n', journal)) is { Length: > 0 } text ? text : "no recent messages";
-            return Failed(new(EtcdError.KubeletStopped, member, log)) with { HasFailed = host.Data.Owner == EtcdDataOwner.None };
+            return Failed(new(EtcdError.KubeletStopped, member, log) { Subject = member }) with
+            {
+                HasFailed = host.Data.Owner == EtcdDataOwner.None,
+            };
         }
 
         if (host.Manifest is null || !long.TryParse(answer.Value("manifest-time"), CultureInfo.InvariantCulture, out long written))

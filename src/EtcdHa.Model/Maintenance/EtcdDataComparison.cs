@@ -33,7 +33,7 @@ public sealed record EtcdDataComparison : ICompactJson
     public string Finding => State switch
     {
         EtcdDataState.Consistent => "the data matches",
-        EtcdDataState.Inconsistent => $"the member's data differs from the majority: run Repair-EtcdMember -Member {Name}",
+        EtcdDataState.Inconsistent => "the member's data differs from the majority. Get-EtcdCluster -Detailed shows the next steps",
         EtcdDataState.NoMajority => "the members' data differs, and no majority of members has the same data. Do not restart any member",
         _ => $"not compared: {Reason}",
     };

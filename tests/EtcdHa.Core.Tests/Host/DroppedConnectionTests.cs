@@ -271,7 +271,7 @@ public sealed class DroppedConnectionTests
         Assert.False(File.Exists(host["/var/lib/etcdha/run"]), "the run did not come to its end in the journal, " + when);
     }
 
-    private static Exception ConnectError(EtcdError error) => error switch
+    private static EtcdSshException ConnectError(EtcdError error) => error switch
     {
         EtcdError.SshAuthenticationFailed => new EtcdSshAuthenticationException(error, "x", "y", "z", ""),
         EtcdError.SshHostKeyChanged => new EtcdSshHostKeyException(error, "x", "y", "z", "a", "b", "c", "d", "e", "f"),

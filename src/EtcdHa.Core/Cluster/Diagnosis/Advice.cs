@@ -34,7 +34,9 @@ internal sealed class Advice(ClusterFacts facts)
 
     /// <summary>Returns the commands and the manual task that resolve an error about a member.</summary>
     public IEnumerable<Proposal> Resolve(EtcdHaException error, EtcdMember member)
-        => ErrorProposals.For(this, error).Append(Proposals.Manual(error.RecommendedAction, member));
+        => CommandsFor(error).Append(Proposals.Manual(error.RecommendedAction, member));
+
+    public IEnumerable<Proposal> CommandsFor(EtcdHaException error) => ErrorProposals.For(error) is { } command ? [command(Commands)] : [];
 
     public bool IsAllowed(Proposal proposal) => ReferenceEquals(Allowed(proposal), proposal);
 

@@ -64,15 +64,13 @@ internal static class BackupFindings
 
     private static EtcdFinding OfCopy(Advice advice, EtcdBackupScheduleHost host) => advice.Finding(
         BackupNotCopied, Warning, host.Member.Name, $"the host cannot copy its backups to other storage: {host.CopyError}",
-        advice.Commands.OnCluster(
-            "Fix the cause, and then retry the copy.", "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups),
+        FollowUps.RetryBackupCopy(advice.Commands),
         Proposals.Manual("Or fix the cause, and wait. The backup timer retries the copy at its next run."));
 
     private static EtcdFinding OfSchedule(Advice advice, EtcdBackupSchedule schedule)
     {
         string evidence = $"the state of the backup schedule is {schedule.State}: {schedule.Reason}";
-        Proposal register = advice.Commands.OnCluster(
-            "Install the backup timer on all hosts.", "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups);
+        Proposal register = advice.Commands.ScheduleBackups("Install the backup timer on all hosts.");
         return schedule.State switch
         {
             EtcdBackupScheduleState.Unknown => advice.Finding(CheckFailed, NotChecked, null, evidence),

@@ -1,5 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Releases;
+using static EtcdHa.EtcdError;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -9,34 +9,26 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// </summary>
 internal static class ErrorProposals
 {
-    public static bool Exist(EtcdHaException error) => error.Id
-        is EtcdError.MemberStopped or EtcdError.MemberIdInTopology or EtcdError.DataDirectoryNotMounted or EtcdError.DataDirectoryReplaced
-        or EtcdError.DefragmentationTooSlow or EtcdError.DefragmentationFailed or EtcdError.MinorVersionChange;
-
-    public static IEnumerable<Proposal> For(Advice advice, EtcdHaException error)
+    /// <summary>Returns the command that resolves an error; null if there is none.</summary>
+    public static FollowUp? For(EtcdHaException error) => (error.Id, error.Subject) switch
     {
-        ClusterFacts facts = advice.Facts;
-        return (error.Id, error.Subject) switch
-        {
-            (EtcdError.MemberStopped, EtcdMember member) => [advice.Commands.Start(member)],
-            (EtcdError.MemberIdInTopology, EtcdMember member)
-                => [advice.Commands.Remove(member).If(EtcdActionCondition.MemberIsUnwanted, "If the member is not needed")],
-            (EtcdError.DataDirectoryNotMounted or EtcdError.DataDirectoryReplaced, EtcdMember member) =>
-            [
-                Proposals.OnMembers($"Stop etcd on {member}.", "Stop-EtcdMember", new StopRequest([member]))
-                    .When(facts.HostOf(member) is { Etcd.Manifest: not null }),
-            ],
-            (EtcdError.DefragmentationTooSlow or EtcdError.DefragmentationFailed, _) =>
-            [
-                advice.Commands.OnCluster("Stop each member while it is defragmented.", "Optimize-EtcdDatabase", ClusterOperation.Operate)
-                    .With("Offline", true),
-            ],
-            (EtcdError.MinorVersionChange, _) =>
-            [
-                advice.Commands.OnCluster("Upgrade the cluster to the topology's version.", "Update-EtcdCluster", ClusterOperation.Upgrade)
-                    .With("EtcdVersion", $"{EtcdImage.VersionIn(EtcdImage.For(facts.Topology))}"),
-            ],
-            _ => [],
-        };
-    }
+        (MemberStopped, EtcdMember member) => commands => commands.Start(member),
+        (MemberIdInTopology, EtcdMember member)
+            => commands => commands.Remove(member).If(EtcdActionCondition.MemberIsUnwanted, "If the member is not needed"),
+        (DataDirectoryNotMounted or DataDirectoryReplaced, EtcdMember member) => commands => commands.Stop(member),
+        (MemberFilesInvalid or KubeadmConfigMissing, EtcdMember member) => _ => Proposals.OnMembers(
+            $"Copy the files of {member}.", "Copy-EtcdMemberFiles", new(ClusterOperation.CopyFiles, [member])),
+        (HostCaMismatch, EtcdMember member)
+            => _ => Proposals.ReplaceCa(member).If(EtcdActionCondition.DataIsUnwanted, "If no cluster uses the host's CA"),
+        (KubeletStopped, EtcdMember member) => _ => Proposals.StartKubelet(member),
+        (ManifestNotEditable, EtcdMember member) => commands => commands.InstallManifest(member),
+        (DefragmentationTooSlow or DefragmentationFailed, _) => commands => commands
+            .OnCluster("Stop each member while it is defragmented.", "Optimize-EtcdDatabase", ClusterOperation.Operate)
+            .With("Offline", true),
+        (MinorVersionChange or UpgradeSkipsVersion, _) => commands => commands.UpgradeToTopology(),
+        (ScheduledBackupNotFound, EtcdTopology { BackupSchedule: null }) => commands => commands.ScheduleBackups("Schedule backups."),
+        (RestoreApiServerRestartFailed, _)
+            => commands => commands.UpdateApiServers().With("Restart", true).After("Fix the cause on the control plane host."),
+        _ => null,
+    };
 }

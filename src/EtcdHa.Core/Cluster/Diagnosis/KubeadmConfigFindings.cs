@@ -16,10 +16,7 @@ internal static class KubeadmConfigFindings
         else if (advice.Facts.KubeadmConfig is { OutdatedEndpoints: { } endpoints })
         {
             string found = endpoints.Count == 0 ? "stacked etcd" : $"the etcd endpoints {string.Join(", ", endpoints)}";
-            Proposal update = new("Point the API servers and kubeadm's configuration at the members.", "Update-EtcdExternalConfig")
-            {
-                Request = new(ClusterOperation.ConfigureClients, []),
-            };
+            Proposal update = advice.Commands.UpdateApiServers();
             yield return advice.Finding(
                 KubeadmConfigOutdated, Warning, null,
                 $"the kubeadm-config ConfigMap has {found}, so 'kubeadm upgrade' and 'kubeadm join' would not use the current members",

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
@@ -12,6 +13,8 @@ internal sealed class Proposals(ClusterFacts facts)
     public const string RestoreCmdlet = "Restore-EtcdCluster";
     public const string UninstallCmdlet = "Uninstall-EtcdMember";
     public const string SourceCluster = "SourceCluster";
+
+    private const string UpdateClientsCmdlet = "Update-EtcdExternalConfig";
 
     private EtcdTopology Topology => facts.Topology;
 
@@ -60,6 +63,22 @@ internal sealed class Proposals(ClusterFacts facts)
     /// <param name="edit">The edit, as a sentence.</param>
     public Proposal Apply(string edit) => OnCluster("", "Install-EtcdCluster", Install).After(edit);
 
+    /// <summary>Returns the command that updates the API servers. It changes no member's host.</summary>
+    public Proposal UpdateApiServers() => new("Point the API servers and kubeadm's configuration at the members.", UpdateClientsCmdlet)
+    {
+        Request = new(ConfigureClients, []),
+        Helps = Topology.ControlPlaneHosts().Count > 0,
+    };
+
+    public Proposal ScheduleBackups(string description)
+        => OnCluster(description, "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups);
+
+    public Proposal UpgradeToTopology() => OnCluster("Upgrade the cluster to the topology's version.", "Update-EtcdCluster", Upgrade)
+        .With("EtcdVersion", $"{EtcdImage.VersionIn(EtcdImage.For(Topology))}");
+
+    public Proposal RollBackUpgrade() => OnCluster("Roll back instead.", "Update-EtcdCluster", Upgrade).With("Undo", true)
+        .If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the previous version");
+
     public Proposal Start(params IReadOnlyList<EtcdMember> members)
     {
         Proposal start = OnMembers(
@@ -68,6 +87,9 @@ internal sealed class Proposals(ClusterFacts facts)
             ? start.If(EtcdActionCondition.MaintenanceIsFinished, "If the maintenance is finished")
             : start;
     }
+
+    public Proposal Stop(EtcdMember member) => OnMembers($"Stop etcd on {member}.", "Stop-EtcdMember", new StopRequest([member]))
+        .When(facts.HostOf(member) is { Etcd.Manifest: not null });
 
     public static Proposal Restart(EtcdMember member)
         => OnMembers($"Restart etcd on {member}.", "Restart-EtcdMember", new RestartRequest([member]));

@@ -110,8 +110,8 @@ internal static class UnfinishedFindings
         UpgradeRecord? recorded = records.OfType<UpgradeRecord>().FirstOrDefault();
         bool isDowngrade = recorded?.IsDowngrade ?? facts.Health.Any(h => h.DowngradeTarget is not null);
         string target = recorded?.Version ?? $"{(isDowngrade ? versions.Min() : versions.Max())}";
-        Proposal update = advice.Commands.OnCluster($"Finish the change to etcd {target}.", "Update-EtcdCluster", ClusterOperation.Upgrade);
-        Proposal finish = update.With("EtcdVersion", target);
+        Proposal finish = advice.Commands.OnCluster($"Finish the change to etcd {target}.", "Update-EtcdCluster", ClusterOperation.Upgrade)
+            .With("EtcdVersion", target);
         if (recorded?.KubernetesVersion is { } kubernetes)
         {
             finish = finish.With("KubernetesVersion", kubernetes);
@@ -122,12 +122,7 @@ internal static class UnfinishedFindings
             "an upgrade is unfinished"
                 + (versions.Length > 0 ? $"; the members run etcd {string.Join(" and ", versions.AsEnumerable())}" : ""),
             isDowngrade ? finish.With("Downgrade", true) : finish,
-            update.With("Undo", true) with
-            {
-                Condition = EtcdActionCondition.ChangeIsUnwanted,
-                Description = "If you want to keep the previous version, roll back instead.",
-                Helps = versions.Length > 1,
-            });
+            advice.Commands.RollBackUpgrade().When(versions.Length > 1));
     }
 
     public static IEnumerable<EtcdFinding> OfCaRotation(Advice advice)

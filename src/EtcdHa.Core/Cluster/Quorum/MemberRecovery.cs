@@ -166,7 +166,7 @@ internal sealed class MemberRecovery(
             string raised = isOldManifest ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
             if (raised.Length > 0)
             {
-                string why = $"etcd raised the alarm {raised}, which stays active until you run Clear-EtcdAlarm";
+                string why = $"etcd raised the alarm {raised}, which stays active until it is cleared";
                 throw RestartTimedOut(member, poll.Elapsed, why);
             }
 

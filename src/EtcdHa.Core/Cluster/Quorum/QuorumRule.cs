@@ -205,7 +205,7 @@ internal static class QuorumRule
             {
                 return Wait(
                     KubeletDown, $"{member.Name}: the kubelet is not running, so etcd's static pod cannot be stopped or started",
-                    "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.");
+                    "Start the kubelet: run systemctl start kubelet on the host.");
             }
 
             if (host.All.Count > 1)

@@ -136,7 +136,7 @@ internal static class FreshnessRule
         if (wouldCopyKey && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, AppliedSettings.HasCaKey: false }))
         {
             yield return $"the CA key has been removed from host {topology.CaKeyHost} "
-                + "(run Copy-EtcdMemberFiles -ReplaceCa to copy the key there again)";
+                + "(only Copy-EtcdMemberFiles -ReplaceCa copies the key there again)";
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
@@ -129,7 +130,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
 
         context.Events.Warning("The backup schedule was not removed from the topology, because some hosts still have the backup timer. "
-            + "Run Unregister-EtcdBackupSchedule again.");
+            + "Run the command again.");
         return context.Topology;
     }
 
@@ -187,8 +188,8 @@ internal sealed class BackupSchedule(ClusterContext context)
 
     private RunEvents FailuresAsWarnings => context.Events with
     {
-        HostFailed = (member, error) => context.Events.Warning(
-            $"The backup schedule could not be applied to {member}: {error.Message} Run Register-EtcdBackupSchedule to apply it."),
+        HostFailed = (member, error) => context.Events.Warn(
+            $"The backup schedule could not be applied to {member}: {error.Message}", FollowUps.ApplyBackupSchedule),
     };
 
     private EtcdTopology Record(EtcdTopology current, EtcdBackupScheduleSettings? schedule)

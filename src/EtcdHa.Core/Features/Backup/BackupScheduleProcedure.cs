@@ -49,7 +49,7 @@ internal sealed class BackupScheduleProcedure(
         foreach (EtcdBackupScheduleHost host in status.Hosts.Where(h => h.CopyError is not null))
         {
             Context.Events.Warning($"The host of {host.Member} cannot copy its backups to other storage: {host.CopyError}. "
-                + "Fix the cause, and run Register-EtcdBackupSchedule again.");
+                + "Fix the cause, and run the command again.");
         }
 
         Context.Events.Detail(status with { StagingPath = Context.StagingPath });

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Staging;
 

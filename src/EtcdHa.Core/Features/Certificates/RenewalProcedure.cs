@@ -177,7 +177,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
 
         Context.Events.Warning(
             "Nothing was changed on the hosts, because the CA key is not in the staging folder. Have your CA sign the certificate "
-            + "signing requests, import the certificates with Import-EtcdCertificate, and run Update-EtcdCertificate again.");
+            + "signing requests, import the certificates with Import-EtcdCertificate, and run this command again.");
     }
 
     // A failure on one host does not stop the others.

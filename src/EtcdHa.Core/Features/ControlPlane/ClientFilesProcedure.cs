@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
@@ -93,8 +94,10 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         Topology = With(Topology, Hosts);
         if (Topology.BackupSchedule?.Copy is not null && Topology != before)
         {
-            Context.Events.Warning("The etcd hosts save the topology with each backup that they copy, and their topology lacks this change "
-                + "to the control plane. Run Register-EtcdBackupSchedule to update the etcd hosts.");
+            Context.Events.Warn(
+                "The etcd hosts save the topology with each backup that they copy, and their topology lacks this change to the control "
+                    + "plane.",
+                FollowUps.ApplyBackupSchedule);
         }
 
         foreach (EtcdClientFiles files in results.OfType<EtcdClientFiles>())

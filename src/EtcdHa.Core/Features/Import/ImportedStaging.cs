@@ -113,7 +113,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
         if (IsRotationOnHosts(rotation))
         {
             warn("The CA files in the staging folder were kept, because a CA rotation is unfinished. "
-                + "Run Update-EtcdCertificateAuthority to continue the rotation.");
+                + "Get-EtcdCluster shows the next steps.");
             return;
         }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -73,9 +74,13 @@ internal static class KeptManifests
         {
             string consequence = isKept
                 ? "The differences are kept. To put them in the topology, run "
-                    + $"{CommandText.Refresh(context.Topology, context.StagingPath)}. To remove them, run Install-EtcdCluster."
+                    + $"{CommandText.Refresh(context.Topology, context.StagingPath)}."
                 : "The member cannot start with this manifest, so it gets the topology's.";
             context.Events.Warning($"{member}: the manifest on the host (-) differs from the topology (+). {consequence}\n{drift}");
+            if (isKept)
+            {
+                context.Events.Recommend(FollowUps.DiscardManifestEdits);
+            }
         }
     }
 }

@@ -137,7 +137,7 @@ internal sealed record StagedPlan(
         return
         [
             $"Certificates expire within 30 days, the first on {CertificateChecks.Time(expiring.Min(c => c.Expiry))}: "
-                + $"{string.Join(", ", expiring.Select(c => c.Name))}. Update-EtcdCertificate -Within 30d renews them without a restart.",
+                + $"{string.Join(", ", expiring.Select(c => c.Name))}. Get-EtcdCluster shows how to renew them.",
         ];
     }
 

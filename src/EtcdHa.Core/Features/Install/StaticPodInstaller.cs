@@ -118,7 +118,8 @@ internal static class StaticPodInstaller
     {
         if (!kubeletIsConfigured && !answer.State.Units[MemberSteps.KubeletUnit].IsRunning)
         {
-            yield return $"{target.HostName}: the kubelet is not running, so etcd cannot start yet. Run Install-EtcdKubeletService.";
+            yield return $"{target.HostName}: the kubelet is not running, so etcd cannot start yet. "
+                + "The step of the kubeadm guide that starts it is Install-EtcdKubeletService.";
         }
 
         if (answer.Of(ManifestFolder.Query) is { Others: { Count: > 0 } others })

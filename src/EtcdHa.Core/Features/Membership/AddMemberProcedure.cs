@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 
@@ -21,9 +22,10 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
     {
         ClusterMembership joining = state.Joining;
         EtcdMember member = joining.Member;
-        string? bootstrapWarning = state.MembersBefore > 1 ? null
-            : $"If member {Context.Topology.Members[0]} loses its data while it still has initial-cluster-state=new, it will start a new, "
-                + "empty cluster. To prevent that, run Install-EtcdCluster -DisableBootstrap once the cluster has three members.";
+        RemainingTask? bootstrapWarning = state.MembersBefore > 1 ? null : new(
+            $"If member {Context.Topology.Members[0]} loses its data while it still has initial-cluster-state=new, it will start a new, "
+                + "empty cluster.",
+            FollowUps.DisableBootstrap);
         return new($"Add {member} ({Context.Hosts.NameOf(member)}) to {Context.Topology}: {SizeOf(joining.Topology)}",
         [
             RecordChange(RecordOf(member)) with

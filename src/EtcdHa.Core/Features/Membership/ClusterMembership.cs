@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -299,9 +300,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             cancellationToken);
 
         void WarnNotUpdated(EtcdMember other, Exception error)
-            => context.Events.Warning(
-                $"{other}: kubeadmcfg.yaml could not be updated and still has the old member list ({error.Message}). "
-                + "Run Install-EtcdCluster to update the file.");
+            => context.Events.Warn(
+                $"{other}: kubeadmcfg.yaml could not be updated and still has the old member list ({error.Message}).",
+                FollowUps.ApplyTopology);
     }
 
     private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -8,6 +9,10 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Membership;
+
+/// <summary>A warning at the end of a membership change.</summary>
+/// <param name="FollowUp">Null if no command does the task.</param>
+internal sealed record RemainingTask(string Warning, FollowUp? FollowUp = null);
 
 /// <summary>
 /// The phases that the procedures to add, remove, repair, rename and move a member share. <see cref="ClusterMembership"/> has their checks
@@ -87,8 +92,9 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
 
     /// <summary>Returns the last two phases of a membership change.</summary>
     /// <param name="desired">The topology after the change.</param>
-    /// <param name="warnings">What remains for the operator to do.</param>
-    protected Phase[] Finish(ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params string?[] warnings) =>
+    /// <param name="tasks">What remains for the operator to do.</param>
+    protected Phase[] Finish(
+        ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params RemainingTask?[] tasks) =>
     [
         new("update-topology", "Record the new list of members. No member is restarted")
         {
@@ -99,7 +105,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
                     desired.Members, $"update the file {MemberSteps.KubeadmConfigPath} and, if installed, the backup timer",
                     "delete the record of the unfinished membership change"),
             ],
-            Apply = token => UpdateTopologyAsync(changed, desired, warnings, token),
+            Apply = token => UpdateTopologyAsync(changed, desired, tasks, token),
         },
         new(
             "verify-cluster",
@@ -122,8 +128,23 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
             Duration = Context.Clock.GetElapsedTime(_start),
         });
 
+    /// <summary>Returns the task of updating the API servers, whose hosts the topology may not list yet.</summary>
+    protected RemainingTask ForApiServers(string warning) => Topology.ControlPlaneHosts().Count > 0
+        ? new(warning, FollowUps.UpdateApiServers)
+        : new($"{warning} The topology lists no control plane hosts. If API servers use this cluster, Copy-EtcdClientFiles adds their "
+            + "hosts to the topology, so that Update-EtcdExternalConfig can update them.");
+
+    private void Report(RemainingTask task)
+    {
+        Context.Events.Warning(task.Warning);
+        if (task.FollowUp is { } followUp)
+        {
+            Context.Events.Recommend(followUp);
+        }
+    }
+
     private async Task UpdateTopologyAsync(
-        ClusterMembership changed, EtcdTopology desired, IEnumerable<string?> warnings, CancellationToken cancellationToken)
+        ClusterMembership changed, EtcdTopology desired, IEnumerable<RemainingTask?> tasks, CancellationToken cancellationToken)
     {
         await ClusterMembership.UpdateConfigsAsync(
             Context, desired, desired.Members.Where(m => m.Name != changed.Member.Name), cancellationToken);
@@ -137,18 +158,17 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         }
 
         Topology = await new BackupSchedule(Context.With(changed.Topology)).SyncAsync(desired, desired.Members, cancellationToken);
-        foreach (string warning in warnings.OfType<string>())
+        foreach (RemainingTask task in tasks.OfType<RemainingTask>())
         {
-            Context.Events.Warning(warning);
+            Report(task);
         }
     }
 
     private async Task VerifyAsync(ClusterMembership changed, EtcdMembershipStatus status, CancellationToken cancellationToken)
     {
-        if (status is not (EtcdMembershipStatus.Replaced or EtcdMembershipStatus.Renamed))
+        if (status is EtcdMembershipStatus.Joined or EtcdMembershipStatus.Removed)
         {
-            Context.Events.Warning(
-                "The API servers still use the old list of members. To update them, pipe the result into Update-EtcdExternalConfig.");
+            Report(ForApiServers("The API servers still use the old list of members."));
         }
 
         if (status == EtcdMembershipStatus.Removed)

@@ -55,7 +55,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
             .. moved.Install(catchUp: null),
             .. Finish(
                 moved, moved.Topology, EtcdMembershipStatus.Moved,
-                servers.Length == 0 ? null : $"{member} now serves clients at {newUrl}{servers}. Run Update-EtcdExternalConfig."),
+                servers.Length == 0 ? null : ForApiServers($"{member} now serves clients at {newUrl}{servers}.")),
         ]);
     }
 

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
@@ -19,10 +20,11 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
     protected override ProcedurePlan Plan(RemoveMemberState state)
     {
         ClusterMembership leaving = state.Leaving;
-        string? keyWarning = !HasCaKey ? null
-            : $"The removed member {member} held the CA key, so the topology now has 'caKeyHost: none'. Back up the staging folder's key "
+        RemainingTask? keyWarning = !HasCaKey ? null : new(
+            $"The removed member {member} held the CA key, so the topology now has 'caKeyHost: none'. Back up the staging folder's key "
                 + $"file, {Context.Staging.CaKeyPath}. On the removed host, delete the copy of the key in the directories that match "
-                + $"{state.Desired.CertificatesDirectory}*. To put the key on another member, set caKeyHost and run Install-EtcdCluster.";
+                + $"{state.Desired.CertificatesDirectory}*.",
+            FollowUps.PlaceCaKey);
         return new(
             $"Remove {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}; API servers must "
             + $"no longer list {member.ClientUrl(Context.Topology)} in --etcd-servers"

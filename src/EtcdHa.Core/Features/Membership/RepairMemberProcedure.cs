@@ -105,22 +105,13 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
         };
     }
 
-    private string? NewUrlWarning(RepairMemberState state)
+    private RemainingTask? NewUrlWarning(RepairMemberState state)
     {
         string newUrl = state.Joining.Member.ClientUrl(state.Joining.Topology);
-        if (newUrl == Member.ClientUrl(state.Leaving.Topology))
-        {
-            return null;
-        }
-
-        string nextStep = Topology.ControlPlaneHosts().Count > 0
-            ? $"To update the API servers, run: {CommandText.For(Context.Topology, "Update-EtcdExternalConfig")}"
-            : "If API servers use this cluster, add their hosts to the topology with Copy-EtcdClientFiles, "
-                + "and then run Update-EtcdExternalConfig.";
-        return $"{Member} now serves clients at {newUrl}. {nextStep}";
+        return newUrl == Member.ClientUrl(state.Leaving.Topology) ? null : ForApiServers($"{Member} now serves clients at {newUrl}.");
     }
 
-    private string? OldCaKeyWarning(RepairMemberState state)
+    private RemainingTask? OldCaKeyWarning(RepairMemberState state)
     {
         EtcdTopology before = state.Leaving.Topology;
         if (!state.ChangesHost || !before.HoldsCaKey(Member))
@@ -128,8 +119,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
             return null;
         }
 
-        return $"The old host of {Member} still has a copy of the CA key, in {before.CertificatesDirectory} "
-            + "or in a renamed directory beside it. Delete the key before the host is reused.";
+        return new($"The old host of {Member} still has a copy of the CA key, in {before.CertificatesDirectory} "
+            + "or in a renamed directory beside it. Delete the key before the host is reused.");
     }
 
     private string Summary(RepairMemberState state)

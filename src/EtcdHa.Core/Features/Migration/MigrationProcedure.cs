@@ -82,7 +82,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         {
             throw MigrationErrors.Refused(
                 Context.Topology, $"etcd on {unknown.Session.HostName} is neither a static pod nor the main process of a running service",
-                "Start the member if it is stopped. Otherwise, take a backup, and restore it on new hosts with Restore-EtcdCluster.");
+                "Start the member if it is stopped. Otherwise, take a backup, and restore it on new hosts.");
         }
 
         await Combined.NewQuorumGuard().RequireAsync(Topologies.Old, NextStartRule.WithOtherManager, cancellationToken);
@@ -231,7 +231,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         await OperationRecord.EndAsync(Context.Hosts, OperationKind.Migration, cancellationToken);
         Context.Events.Warning(
             (Context.Topology.ManagedBy == EtcdManager.Kubeadm
-                ? "kubeadm no longer upgrades etcd or renews its certificates. Use Update-EtcdCluster and Update-EtcdCertificate. " : "")
+                ? "kubeadm no longer upgrades etcd or renews its certificates. EtcdHa does these tasks now. " : "")
             + $"The new hosts do not have the CA key, so back up {Context.Staging.CaKeyPath}.");
 
         EtcdTopology Migrated(EtcdTopology copy) => copy with

@@ -38,9 +38,9 @@ internal sealed class DataDirectoryCheck : IHostCheck
         string text = evaluation.Text;
         string move = isInstalled
             ? "Use -StagingPath to specify the staging folder of the cluster that is installed on this host. "
-                + "If you no longer need that cluster, run Uninstall-EtcdMember to uninstall the member and move its data aside."
+                + "If you no longer need that cluster, uninstall it first, which moves its data aside."
             : "Do not start etcd on this data. If the data may be important, first find out which cluster it belongs to. "
-                + "If you do not need the data, move the directory aside with Install-EtcdCluster -StaleData MoveAside.";
+                + "If you do not need the data, add -StaleData MoveAside to the installation.";
         return evaluation.Owner switch
         {
             EtcdDataOwner.None => Pass(Kind, $"{found.Path} {(found.Exists ? "has no member data" : "does not exist yet")}"),

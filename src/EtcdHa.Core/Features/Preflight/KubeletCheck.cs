@@ -41,12 +41,12 @@ internal sealed class KubeletCheck : IHostCheck
         {
             return Inform(
                 EtcdHostCheckKind.Kubelet, $"not running ({state}), because the kubelet is not configured yet",
-                "Run Install-EtcdKubeletService to configure and start the kubelet.");
+                "The installation configures and starts the kubelet.");
         }
 
         CheckResult error = Error(
             EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
-            "Check journalctl -u kubelet on the host, or run Install-EtcdKubeletService to restart the kubelet and see why it exits.");
+            "Check journalctl -u kubelet on the host. The installation restarts the kubelet, and reports why it exits.");
         return error with { IsFixedByInstall = true };
     }
 

@@ -84,7 +84,7 @@ internal sealed class RuntimeCheck : IHostCheck
         {
             CheckResult error = Error(
                 Driver, $"the kubelet is configured for the {configured} cgroup driver, but {runtime.Runtime} uses {driver}",
-                $"Run Install-EtcdKubeletService to switch the kubelet to the {driver} cgroup driver. "
+                $"Install-EtcdKubeletService switches the kubelet to the {driver} cgroup driver. "
                     + $"Or select the {configured} driver in {runtime.DriverSetting} and restart the container runtime.");
             yield return error with { Value = driver, ErrorId = nameof(EtcdError.CgroupDriverMismatch) };
         }

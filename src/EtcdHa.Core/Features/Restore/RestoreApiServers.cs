@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
@@ -202,9 +203,10 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
             // the restored members, and must not be changed.
             if (!usesMembers && !(FollowsAddresses && hasOldEndpoints))
             {
-                context.Events.Warning($"The API server on {host.Name} will not be restarted, because it uses no member of {Topology}: "
-                    + $"{string.Join(", ", manifest.Servers)}. "
-                    + "To point it at the restored cluster, run Update-EtcdExternalConfig -AllowOtherCluster.");
+                context.Events.Warn(
+                    $"The API server on {host.Name} will not be restarted, because it uses no member of {Topology}: "
+                        + $"{string.Join(", ", manifest.Servers)}.",
+                    FollowUps.RedirectApiServers);
                 return;
             }
 
@@ -257,8 +259,9 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
             why = " " + e.Message;
         }
 
-        context.Events.Warning($"kubeadm's ClusterConfiguration was not updated.{why} "
-            + $"If kubeadm manages this control plane, run: {CommandText.For(Topology, "Update-EtcdExternalConfig")}");
+        context.Events.Warn(
+            $"kubeadm's ClusterConfiguration was not updated.{why} This matters only if kubeadm manages this control plane.",
+            FollowUps.UpdateApiServers);
     }
 
     private sealed record Server(ControlPlaneHost Host, bool UsesMembers, bool NeedsEndpoints, bool NeedsFiles) : IApiServer

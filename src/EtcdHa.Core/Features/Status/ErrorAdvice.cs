@@ -4,7 +4,7 @@ using static EtcdHa.EtcdError;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Adds the next steps of the diagnosis to an error that the state of the cluster has caused.</summary>
+/// <summary>Writes the next steps for an error that the state of the cluster has caused, and for warnings.</summary>
 internal static class ErrorAdvice
 {
     // An error shows only the first steps. Later steps often depend on the result of the first one.
@@ -17,7 +17,8 @@ internal static class ErrorAdvice
         or MemberListUnavailable or MemberListMismatch or MemberNotStartable or MemberNotInstalled or ClusterHasQuorum or QuorumRecoverable
         or SurvivorDataMissing or CaRotationClusterUnhealthy or LeaderTransferFailed or SnapshotFailed or DatabaseSizeUnknown
         or UpgradeRefused or DataComparisonFailed or RestoreMemberListMismatch or ForceNewClusterSet or MemberListChanged
-        or PeerCertificateExpired || ErrorProposals.Exist(error) || AccessFindings.IsAuthError(error.Message);
+        or PeerCertificateExpired or UpgradePaused
+        || ErrorProposals.For(error) is not null || AccessFindings.IsAuthError(error.Message);
 
     public static void Add(EtcdHaException error, EtcdClusterStatus status)
     {
@@ -25,12 +26,26 @@ internal static class ErrorAdvice
         error.Findings = status.Findings;
         EtcdAction[] steps =
         [
-            .. advice.Actions(ErrorProposals.For(advice, error)).Concat(status.NextSteps)
+            .. advice.Actions(advice.CommandsFor(error)).Concat(status.NextSteps)
                 .DistinctBy(step => step.Command.Length > 0 ? step.Command : step.Description).Take(MaxSteps),
         ];
         if (steps.Length > 0)
         {
             error.RecommendedAction = string.Join('\n', [error.RecommendedAction, "Next steps:", .. StatusSummary.Steps(steps)]);
         }
+    }
+
+    /// <summary>Returns the text that lists the commands to which a cmdlet's warnings lead; null if none of them would help.</summary>
+    public static string? AfterWarnings(IEnumerable<FollowUp> followUps, ClusterFacts facts)
+    {
+        var advice = new Advice(facts);
+        Proposal[] proposals = [.. followUps.Select(followUp => followUp(advice.Commands)).Where(proposal => proposal.Helps)];
+        List<string> lines = [.. StatusSummary.Steps(advice.Actions(proposals))];
+        if (proposals.Any(proposal => proposal.Condition == EtcdActionCondition.None && !advice.IsAllowed(proposal)))
+        {
+            lines.Add("  - A task remains that the cluster's state does not allow yet. Run Get-EtcdCluster -Detailed for the next steps.");
+        }
+
+        return lines.Count == 0 ? null : string.Join('\n', ["Next steps:", .. lines]);
     }
 }

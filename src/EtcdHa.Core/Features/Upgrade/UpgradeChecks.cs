@@ -61,7 +61,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         {
             yield return Row(
                 UpgradeCheckKind.Image, $"the current image is pinned by a digest, but {EtcdImage.For(desired)} is not",
-                EtcdCheckSeverity.Warning, "After the upgrade, add the new digest to the topology's image, and run Install-EtcdCluster.");
+                EtcdCheckSeverity.Warning, "After the upgrade, add the new digest to the topology's image, and apply the topology.");
         }
 
         string[] advisories = [.. EtcdAdvisories.Of(version)];

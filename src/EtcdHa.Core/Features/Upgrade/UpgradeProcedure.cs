@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -283,7 +284,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (others.Length > 0)
         {
             const string Remedy = "If the topology lacks settings that the cluster was built with, such as caKeyHost or kubelet, add them. "
-                + "If the hosts should be changed, run Install-EtcdCluster first. It shows the changes and asks for confirmation.";
+                + "If the hosts should be changed, apply the topology first. Get-EtcdCluster -Detailed shows the changes and the command.";
             string finding = $"besides the etcd version, the topology requires other changes on the hosts: {others}";
             throw new EtcdClusterException(EtcdError.UpgradeRefused, plan!.Topology, finding, Remedy) { Subject = plan };
         }
@@ -320,8 +321,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (target is not null)
         {
             Context.Events.Warning(
-                $"The etcd cluster version is now {target.ToString(2)}. Until the last member is downgraded, you can cancel the downgrade "
-                + "with Update-EtcdCluster -Undo.");
+                $"The etcd cluster version is now {target.ToString(2)}. Until the last member is downgraded, -Undo cancels the downgrade.");
         }
     }
 
@@ -362,9 +362,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         await EndRecordIfOneVersionAsync(cancellationToken);
         if (state.Held is { } held)
         {
-            Context.Events.Warning(
-                $"{held} keeps its version. To finish the upgrade, run the same command without -HoldLast. "
-                + $"To roll back the other members, run: {CommandText.For(Context.Topology, "Update-EtcdCluster", "-Undo")}");
+            Context.Events.Warn(
+                $"{held} keeps its version. To finish the upgrade, run the same command without -HoldLast.", FollowUps.RollBackUpgrade);
             return;
         }
 

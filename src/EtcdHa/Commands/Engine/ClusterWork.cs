@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using EtcdHa.Async;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -30,6 +32,7 @@ internal sealed class ClusterWork(
     private readonly Dictionary<string, HostProgress.Child> _progress = [];
     private readonly HostProgress _parent = new(pipeline, activity, members.Count, TimeProvider.System);
     private readonly HostErrors _errors = new(pipeline);
+    private readonly ConcurrentQueue<FollowUp> _followUps = [];
     private EtcdClusterClient? _etcd;
 
     // The guard has its own client, because it reads the credentials before a procedure may have replaced them.
@@ -75,7 +78,7 @@ internal sealed class ClusterWork(
         }
         catch (EtcdHaException e)
         {
-            await AdviseAsync(e, topology, cancellationToken);
+            await AdviseAsync(e, cancellationToken);
             throw;
         }
 
@@ -91,6 +94,7 @@ internal sealed class ClusterWork(
     {
         Verbose = pipeline.WriteVerbose,
         Warning = pipeline.WriteWarning,
+        Recommend = _followUps.Enqueue,
         Progress = Report,
         Notice = text => pipeline.WriteHost(text, activity),
         PhaseEnded = phase => pipeline.WriteHost(phase.ToString(), activity),
@@ -107,11 +111,13 @@ internal sealed class ClusterWork(
         try
         {
             await work;
+            await RecommendAsync(cancellationToken);
         }
         catch (Exception e) when (e is not ClusterSkippedException)
         {
             Hosts.Fail();
-            await AdviseAsync(e, topology, cancellationToken);
+            await AdviseAsync(e, cancellationToken);
+            await RecommendAsync(cancellationToken);
             throw;
         }
     }
@@ -139,19 +145,20 @@ internal sealed class ClusterWork(
         WriteErrors(failures);
     }
 
-    public void WriteErrors(IReadOnlyList<Failure> failures)
+    /// <summary>Writes non-terminating errors, with the commands that resolve them.</summary>
+    public async Task WriteErrorsAsync(IReadOnlyList<Failure> failures, CancellationToken cancellationToken)
     {
-        foreach (Failure failure in failures)
+        EtcdClusterStatus? status = null;
+        foreach (EtcdHaException error in failures.Select(failure => failure.Error).OfType<EtcdHaException>())
         {
-            if (failure.Member is { Name: var host })
+            if (ErrorProposals.For(error) is not null)
             {
-                _errors.Write(failure.Error, host, host);
-            }
-            else
-            {
-                pipeline.WriteError(ErrorRecords.From(failure.Error, topology));
+                status ??= await ReadStatusForAdviceAsync(cancellationToken);
+                ErrorAdvice.Add(error, status);
             }
         }
+
+        WriteErrors(failures);
     }
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
@@ -178,16 +185,26 @@ internal sealed class ClusterWork(
             if (await Runner.RunAsync(context, create, ConfirmAsync, cancellationToken) is { } operation)
             {
                 pipeline.WriteObject(operation);
+                topology = operation.Topology;
+            }
+            else
+            {
+                _followUps.Clear();
             }
         }
         catch (ProcedureFailedException e)
         {
-            if (e.Operation.Outcome != EtcdRunOutcome.Refused)
+            if (e.Operation.Outcome == EtcdRunOutcome.Refused)
+            {
+                _followUps.Clear();
+            }
+            else
             {
                 pipeline.WriteObject(e.Operation);
             }
 
-            await AdviseAsync(e.Cause.Error, e.Operation.Topology, cancellationToken);
+            topology = e.Operation.Topology;
+            await AdviseAsync(e.Cause.Error, cancellationToken);
             throw;
         }
     }
@@ -247,13 +264,46 @@ internal sealed class ClusterWork(
     private ClusterStatusReader Reader(StatusOptions options) => new(connector, targets, options, TimeProvider.System);
 
     // Adds the next steps of the diagnosis to an error that the state of the cluster has caused.
-    private async Task AdviseAsync(Exception error, EtcdTopology current, CancellationToken cancellationToken)
+    private async Task AdviseAsync(Exception error, CancellationToken cancellationToken)
     {
         // The diagnosis can take many seconds. Count the failure first, so that no further cluster is changed in the meantime.
         (pipeline as ClusterPipeline)?.Fail();
         if (error is EtcdHaException { Findings.Count: 0 } own && ErrorAdvice.Applies(own))
         {
-            ErrorAdvice.Add(own, await Reader(new() { IgnoresLocks = true }).ReadAsync(current, stagingPath, cancellationToken));
+            ErrorAdvice.Add(own, await ReadStatusForAdviceAsync(cancellationToken));
+        }
+    }
+
+    private async Task RecommendAsync(CancellationToken cancellationToken)
+    {
+        if (_followUps.IsEmpty || cancellationToken.IsCancellationRequested)
+        {
+            return;
+        }
+
+        EtcdClusterStatus status = await ReadStatusForAdviceAsync(cancellationToken);
+        if (ErrorAdvice.AfterWarnings(_followUps.Distinct(), (ClusterFacts)status.Facts!) is { } steps)
+        {
+            pipeline.WriteWarning(steps);
+        }
+    }
+
+    // This command still holds the locks.
+    private Task<EtcdClusterStatus> ReadStatusForAdviceAsync(CancellationToken cancellationToken)
+        => ReadStatusAsync(new() { IgnoresLocks = true }, cancellationToken);
+
+    private void WriteErrors(IReadOnlyList<Failure> failures)
+    {
+        foreach (Failure failure in failures)
+        {
+            if (failure.Member is { Name: var host })
+            {
+                _errors.Write(failure.Error, host, host);
+            }
+            else
+            {
+                pipeline.WriteError(ErrorRecords.From(failure.Error, topology));
+            }
         }
     }
 

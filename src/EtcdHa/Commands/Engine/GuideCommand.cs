@@ -99,7 +99,7 @@ public abstract class GuideCommand : ClusterCommand
         }
         catch (ProcedureFailedException e)
         {
-            cluster.WriteErrors(e.Failures);
+            await cluster.WriteErrorsAsync(e.Failures, cancellationToken);
         }
 
         async Task<bool> ConfirmAsync(PlanPrompt plan) => (plan.IsRoutine && !_confirmsRoutinePlan) || await cluster.ConfirmAsync(plan);

@@ -309,6 +309,45 @@ public sealed class FindingTests
     }
 
     [Fact]
+    public void A_warning_leads_to_its_command_if_the_command_is_allowed()
+    {
+        string? steps = ErrorAdvice.AfterWarnings([FollowUps.ApplyBackupSchedule], Healthy);
+
+        Assert.Contains($"Register-EtcdBackupSchedule '{Healthy.Topology.Path}'", steps, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_warning_leads_to_the_diagnosis_if_its_command_would_be_refused()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up], Unfinished.CaRotationElsewhere));
+
+        string? steps = ErrorAdvice.AfterWarnings([FollowUps.ApplyTopology], facts);
+
+        Assert.DoesNotContain("Install-EtcdCluster", steps, StringComparison.Ordinal);
+        Assert.Contains("Get-EtcdCluster", steps, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(EtcdError.MemberFilesInvalid, "Copy-EtcdMemberFiles")]
+    [InlineData(EtcdError.HostCaMismatch, "-ReplaceCa")]
+    [InlineData(EtcdError.KubeletStopped, "Install-EtcdKubeletService")]
+    [InlineData(EtcdError.ManifestNotEditable, "Install-EtcdCluster")]
+    public void An_error_about_a_member_names_its_command_only_on_a_cluster_that_allows_it(EtcdError id, string command)
+    {
+        Assert.Contains(command, ActionOn(Healthy), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            command, ActionOn(Healthy with { Topology = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm } }),
+            StringComparison.Ordinal);
+
+        string ActionOn(ClusterFacts facts)
+        {
+            EtcdHostException error = new(id, "infra0", "detail") { Subject = facts.Topology.Members[0] };
+            ErrorAdvice.Add(error, ClusterStatus.Of(facts));
+            return error.RecommendedAction;
+        }
+    }
+
+    [Fact]
     public void A_member_is_not_advised_to_stop_while_the_cluster_needs_it_for_the_quorum()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Wiped]));
