@@ -89,8 +89,8 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
     {
         context.Events.Progress(null, $"Reading the member list from {context.Hosts.NameOf(Given.Members[0])}");
         ObservedHost start = await _survey.InspectAsync(Given.Members[0], cancellationToken);
-        (IReadOnlyList<EtcdClusterMember> entries, bool isAnswering) = await MembersAsync(start, cancellationToken);
-        FoundMember[] members = await FindHostsAsync(entries, entry => HostOf(entry, start), cancellationToken);
+        (IReadOnlyList<EtcdClusterMember> entries, bool isAnswering) = await MembersKnownToAsync(start, cancellationToken);
+        FoundMember[] members = await FindHostsAsync(entries, entry => HostByName(entry, start), cancellationToken);
         if (!AcceptsAbsent(members, start))
         {
             return null;
@@ -147,8 +147,8 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         SurveyedCluster cluster = (_clusters.Length > 0
             ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
             : ClusterRecognition.WithoutData(stale, known, _survey.Hosts)) ?? throw NotFound();
-        IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(cluster, cancellationToken);
-        FoundMember[] members = await FindHostsAsync(entries, entry => HostOf(entry, cluster.Id), cancellationToken);
+        IReadOnlyList<EtcdClusterMember> entries = await AgreedMembersAsync(cluster, cancellationToken);
+        FoundMember[] members = await FindHostsAsync(entries, entry => HostByIdentity(entry, cluster.Id), cancellationToken);
 
         EtcdMember[] current = [.. members.Select(m => Member(m, entries))];
         ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>().OrderBy(h => h.ClusterId is null)];
@@ -216,13 +216,15 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         return new(entry.Name, host) { SshTarget = At(like, host) };
     }
 
-    private ObservedHost? HostOf(EtcdClusterMember entry, ObservedHost start)
+    // An import builds the topology from the hosts' settings, so a host must run under the entry's name. Its data may be unreadable.
+    private ObservedHost? HostByName(EtcdClusterMember entry, ObservedHost start)
     {
         ObservedHost? host = entry.Name == NameOf(start) ? start : _survey.HostAt(GuessHost(entry).Address);
         return host is not null && NameOf(host) == entry.Name && !HasOtherData(host, start) ? host : null;
     }
 
-    private ObservedHost? HostOf(EtcdClusterMember entry, string id)
+    // Since the topology was written, a member may have been renamed or moved, and its address reused. So a name alone is no evidence.
+    private ObservedHost? HostByIdentity(EtcdClusterMember entry, string id)
     {
         ObservedHost[] witnesses = HostsOfCluster(id);
         return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
@@ -266,7 +268,8 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         return isAccepted;
     }
 
-    private async Task<(IReadOnlyList<EtcdClusterMember> Entries, bool IsAnswering)> MembersAsync(
+    // If etcd does not answer, the list comes from the database, because a cluster that was built by hand may have no kubeadmcfg.yaml.
+    private async Task<(IReadOnlyList<EtcdClusterMember> Entries, bool IsAnswering)> MembersKnownToAsync(
         ObservedHost start, CancellationToken cancellationToken)
     {
         try
@@ -292,9 +295,9 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
     }
 
     // Returns the cluster's current members, in the order in which etcd's --initial-cluster flag lists them.
-    private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(SurveyedCluster cluster, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<EtcdClusterMember>> AgreedMembersAsync(SurveyedCluster cluster, CancellationToken cancellationToken)
     {
-        await FindHostsAsync(ConfiguredMembers(HostsOfCluster(cluster.Id)), entry => HostOf(entry, cluster.Id), cancellationToken);
+        await FindHostsAsync(ConfiguredMembers(HostsOfCluster(cluster.Id)), entry => HostByIdentity(entry, cluster.Id), cancellationToken);
         ObservedHost[] hosts = HostsOfCluster(cluster.Id);
         List<EtcdClusterMember> configured = ConfiguredMembers(hosts);
         IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =
