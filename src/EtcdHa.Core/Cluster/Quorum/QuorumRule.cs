@@ -23,6 +23,8 @@ internal static class QuorumRule
         "A member cannot be queried, and the cluster may need that member for quorum. Make the members reachable on their client port "
         + "or over SSH, or pass the cluster's staging folder with -StagingPath. Then run the command again.";
 
+    public static int MajorityOf(int all) => (all / 2) + 1;
+
     public static bool IsMajority(int count, int all) => count > all / 2;
 
     /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
@@ -244,7 +246,7 @@ internal static class QuorumRule
     {
         private bool NeedsAllOthers => Disruption.Action == EtcdQuorumAction.Defragment && Voters > 2;
 
-        public int Quorum => NeedsAllOthers ? Voters - 1 : (Voters / 2) + 1;
+        public int Quorum => NeedsAllOthers ? Voters - 1 : MajorityOf(Voters);
 
         public override string ToString()
         {

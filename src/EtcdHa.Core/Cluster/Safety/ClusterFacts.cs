@@ -52,7 +52,7 @@ internal sealed partial record ClusterFacts(
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
-    public int Majority => (Topology.Members.Count / 2) + 1;
+    public int Majority => QuorumRule.MajorityOf(Topology.Members.Count);
 
     /// <summary>
     /// The topology's cluster ID, or else the most common ID on the hosts that were installed from this topology. Null if the cluster has

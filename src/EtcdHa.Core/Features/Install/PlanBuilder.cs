@@ -1,4 +1,5 @@
 using System.Text;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.Install;
@@ -84,7 +85,7 @@ internal sealed class PlanBuilder(
             _ when host.RestartsEtcd(change) => $"etcd on {name} restarts; {Effect(decisions.GetValueOrDefault(name))}",
             { Step.Effect: StepEffect.RestartsEtcd, Change: not EtcdChange.Unchanged } when !isRunning
                 => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} members are already running, "
-                    + $"and quorum needs {(members / 2) + 1}",
+                    + $"and quorum needs {QuorumRule.MajorityOf(members)}",
             { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
                 => $"etcd on {name} keeps running while the kubelet restarts",
             { Step: FileStep or PendingFileStep } when isRunning && component == EtcdComponent.Files && IsCertificate(change.Path)

@@ -31,7 +31,8 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// <summary>The topology before the change, with the ID that the running cluster reports.</summary>
     protected EtcdTopology Current => Context.Topology with { ClusterId = Context.Facts.Quorum.ClusterId };
 
-    protected static string SizeOf(EtcdTopology topology) => $"{topology.Members.Count} members, quorum {(topology.Members.Count / 2) + 1}";
+    protected static string SizeOf(EtcdTopology topology)
+        => $"{topology.Members.Count} members, quorum {QuorumRule.MajorityOf(topology.Members.Count)}";
 
     /// <summary>Returns the member's entry in the member list before the change; null if it has none.</summary>
     protected EtcdQuorumMember? Listed(EtcdMember member) => MemberListRule.Find(Context.Facts.Quorum, member);

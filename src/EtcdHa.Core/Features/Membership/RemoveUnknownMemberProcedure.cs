@@ -17,7 +17,7 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         int voters = state.Voters - (other.IsLearner ? 0 : 1);
         return new(
             $"Remove {other.Name} ({string.Join(", ", other.PeerUrls)}) from {Topology} permanently: {voters} voters, quorum "
-                + $"{(voters / 2) + 1}",
+                + $"{QuorumRule.MajorityOf(voters)}",
         [
             new("remove-member", "Remove the member. Its host is not changed")
             {

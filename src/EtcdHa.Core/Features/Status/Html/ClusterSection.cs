@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.Core.Features.Status.Html.Elements;
@@ -8,7 +9,7 @@ internal static class ClusterSection
 {
     public static Markup Write(EtcdTopology topology)
     {
-        int quorum = (topology.Members.Count / 2) + 1;
+        int quorum = QuorumRule.MajorityOf(topology.Members.Count);
         string tolerated = Plural.Of(topology.Members.Count - quorum, "failure");
         string leaves = ReportText.Hours(topology.CertificateValidity.TotalHours);
         string ca = ReportText.Hours(topology.CaCertificateValidity.TotalHours);
