@@ -39,9 +39,8 @@ internal sealed class ClusterFactsReader(
     /// <param name="members">The members whose hosts are inspected.</param>
     public async Task<ClusterFacts> ReadAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
     {
-        // Stop waiting shortly before the timeout, so that the facts that have arrived can still be reported.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Limits.Cluster * 0.9);
+        limit.CancelAfter(Limits.Cutoff);
         Task<ClusterFacts> inspecting = InspectAsync(parts.HasFlag(FactParts.Hosts) ? members : [], parts, limit.Token);
         ClusterFacts facts = await WithHistoryAsync(await WithEtcdAsync(inspecting, parts, limit.Token), limit.Token);
         cancellationToken.ThrowIfCancellationRequested();
@@ -69,7 +68,9 @@ internal sealed class ClusterFactsReader(
 
         // The keys show whether the member list is outdated. Their revisions must be read after all other revisions.
         bool needsKeys = parts.HasFlag(FactParts.UidKeys) || FreshnessRule.MemberDifferences(facts).Any();
-        return needsKeys ? await WithUidKeysAsync(facts, cancellationToken) : facts;
+        return needsKeys
+            ? await OrAsync(WithUidKeysAsync(facts, cancellationToken), e => facts with { UidKeyError = Describe(e, Limits.Cluster) })
+            : facts;
     }
 
     private async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
@@ -198,16 +199,9 @@ internal sealed class ClusterFactsReader(
     private async Task<ClusterFacts> WithUidKeysAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string? reason = null;
-        try
-        {
-            IReadOnlyDictionary<EtcdMember, UidKey> keys =
-                await UidKey.ReadAllAsync(etcd, facts.Quorum, error => reason = error, cancellationToken);
-            return facts with { UidKeys = keys, UidKeyError = reason };
-        }
-        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
-        {
-            return facts with { UidKeyError = Describe(e, Limits.Cluster) };
-        }
+        IReadOnlyDictionary<EtcdMember, UidKey> keys =
+            await UidKey.ReadAllAsync(etcd, facts.Quorum, error => reason = error, cancellationToken);
+        return facts with { UidKeys = keys, UidKeyError = reason };
     }
 
     // Adds what the hosts' files show about the cluster's past: whether it ever had a quorum, and which members it had.

@@ -11,6 +11,9 @@ internal sealed record FactLimits(TimeSpan Cluster, TimeSpan Member, TimeSpan Ho
     /// <summary>For a command that changes the cluster. Only the timeouts of the single requests apply.</summary>
     public static FactLimits None { get; } = new(TimeSpan.FromDays(1), TimeSpan.FromSeconds(5), TimeSpan.FromDays(1));
 
+    /// <summary>When to stop waiting: shortly before the timeout, so that the facts that have arrived can still be reported.</summary>
+    public TimeSpan Cutoff => Cluster * 0.9;
+
     /// <summary>
     /// Divides a timeout among the steps of the query. The members are queried in two rounds: first the members of the topology, then any
     /// that appear only in etcd's member list. The rest of the time is for comparing the data and reading logs.

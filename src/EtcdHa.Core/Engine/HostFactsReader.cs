@@ -52,7 +52,7 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
                 host = host with { StartFailure = (await reasons.StartAsync(topology, member, cancellationToken))?.Cause };
             }
 
-            if (host.DatabaseSize is not null)
+            if (host.Data.DatabaseSize is not null)
             {
                 string path = HostDatabase.PathOf(topology);
                 host = host with { Position = await HostDatabase.PositionAsync(hosts, member, path, cancellationToken) };

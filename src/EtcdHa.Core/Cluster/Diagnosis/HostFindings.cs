@@ -28,7 +28,7 @@ internal static class HostFindings
         let directory = advice.Facts.Topology.DataDirectory
 
         // A defragmentation, and a snapshot from the leader, each need room for a second copy of the database.
-        let needed = MinimumFreeBytes + (host.DatabaseSize ?? 0)
+        let needed = MinimumFreeBytes + (host.Data.DatabaseSize ?? 0)
         where host.FreeBytes < needed
         select advice.Finding(
             DiskSpaceLow, host.FreeBytes < MinimumFreeBytes ? Critical : Warning, host.Member.Name,

@@ -33,9 +33,6 @@ internal sealed partial record InspectedHost(
     /// <summary>The free space on the file system of the data directory, in bytes; null if it could not be measured.</summary>
     public long? FreeBytes { get; init; }
 
-    /// <summary>The size of etcd's database file, in bytes; null if the file does not exist.</summary>
-    public long? DatabaseSize { get; init; }
-
     public DataDirectoryState Data { get; init; } = new("", Exists: false, HasMember: false, Metadata: null, WrittenAt: null);
 
     public ScheduledBackups? BackupTimer { get; init; }
@@ -161,7 +158,6 @@ internal sealed partial record InspectedHost(
                 Answer = answer,
                 AppliedSettings = answer.Of(decisions),
                 Data = answer.Of(data),
-                DatabaseSize = answer.Of(data).DatabaseSize,
                 FreeBytes = answer.Of(free)?.FreeBytes,
                 LockHolder = answer.Of(holder),
                 BackupTimer = answer.Of(timer),

@@ -82,7 +82,7 @@ internal static class RecoveryOptions
             Index = host?.Position?.Index,
             Term = host?.Position?.Term,
             WrittenAt = host?.Data.WrittenAt,
-            Size = host?.DatabaseSize,
+            Size = host?.Data.DatabaseSize,
         };
     }
 

@@ -80,7 +80,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
 
         if (state.IsLive || state.Source.Survivor is not null)
         {
-            long needed = state.IsLive ? state.Hosts.Values.Max(host => host.DatabaseSize) ?? 0 : state.DatabaseSize;
+            long needed = state.IsLive ? state.Hosts.Values.Max(host => host.Data.DatabaseSize) ?? 0 : state.DatabaseSize;
             RequireSpace("workstation", context.StagingPath, needed, FreeBytes(context.StagingPath));
         }
     }

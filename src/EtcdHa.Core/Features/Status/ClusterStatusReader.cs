@@ -61,7 +61,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             ExtraQuery = drift is null ? null : drift.QueryOf,
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(options.Limits.Cluster * 0.9);
+        limit.CancelAfter(options.Limits.Cutoff);
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane = options.Parts.HasFlag(FactParts.ControlPlane)
             ? ControlPlaneCertificates.CheckAsync(
                 topology, ssh.Connector, targets, options.Limits.Host, clock.GetUtcNow(), cancellationToken)

@@ -37,7 +37,8 @@ public sealed class FindingTests
     [InlineData(300, Ok)]
     public void The_disk_needs_free_space_for_the_WAL_and_a_second_database(long freeMiB, EtcdClusterState expected) => Assert.Equal(
         expected,
-        ClusterStatus.Of(WithHosts(Healthy, h => h with { FreeBytes = freeMiB << 20, DatabaseSize = 100 << 20 })).State);
+        ClusterStatus.Of(WithHosts(
+            Healthy, h => h with { FreeBytes = freeMiB << 20, Data = h.Data with { DatabaseSize = 100 << 20 } })).State);
 
     [Theory]
     [InlineData(true)]
