@@ -17,7 +17,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private string Target => request.IsRollback ? "the old CA" : "the new CA";
 
-    private string Outgoing => request.IsRollback ? "the new CA" : "the old CA";
+    private string Outgoing => request.Outgoing;
 
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 

@@ -220,19 +220,21 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await ForEachAsync(
             async (member, session, token) =>
             {
-                EtcdStepResult[] steps =
-                [
-                    .. renewed.Where(r => r.Member == member).Select(r => new EtcdStepResult
-                    {
-                        Action = "Renew certificate", Target = r.Path, Change = r.Status, Reason = "signed by the old CA",
-                    }),
-                ];
+                EtcdStepResult[] steps = [.. renewed.Where(r => r.Member == member).Select(r => StepOf(r, request))];
                 IReadOnlyList<EtcdCaProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
                 done.Add(Row(EtcdCaRotationPhase.Reissue, session, member, steps, seen));
             },
             cancellationToken);
         Report(done);
     }
+
+    public static EtcdStepResult StepOf(EtcdCertificateRenewal renewal, RotationRequest rotation) => new()
+    {
+        Action = "Renew certificate",
+        Target = renewal.Path,
+        Change = renewal.Status,
+        Reason = $"signed by {rotation.Outgoing}",
+    };
 
     /// <summary>
     /// Replaces an expired CA and all its certificates on the hosts. They can be verified only after the members have restarted.

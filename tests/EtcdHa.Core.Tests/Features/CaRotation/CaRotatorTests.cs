@@ -68,6 +68,26 @@ public sealed class CaRotatorTests
         Assert.Distinct(phases.Select(phase => phase.Id));
     }
 
+    [Theory]
+    [InlineData(false, "signed by the old CA")]
+    [InlineData(true, "signed by the new CA")]
+    public void The_reason_for_a_reissued_certificate_names_the_CA_that_is_removed(bool isRollback, string expected)
+    {
+        EtcdTopology topology = Make.Topology();
+        var renewal = new EtcdCertificateRenewal
+        {
+            Topology = topology,
+            Member = topology.Members[0],
+            HostName = "infra0",
+            Name = "etcd/server",
+            Path = "/etc/kubernetes/pki/etcd/server.crt",
+            SerialNumber = "2",
+            NotAfter = default,
+        };
+
+        Assert.Equal(expected, CaRotator.StepOf(renewal, new() { IsRollback = isRollback }).Reason);
+    }
+
     [Fact]
     [Integration]
     public async Task A_refused_rotation_does_not_replace_the_record_of_an_earlier_operation()
