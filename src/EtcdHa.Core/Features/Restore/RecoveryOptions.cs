@@ -31,6 +31,7 @@ internal static class RecoveryOptions
                     => members.Length > 0 ? EtcdRecoveryMethod.RestoreFromMember : EtcdRecoveryMethod.RestoreFromSnapshot,
                 Proposals.RepairCmdlet => EtcdRecoveryMethod.Repair,
                 Proposals.UninstallCmdlet => EtcdRecoveryMethod.PrepareRestore,
+                "Stop-EtcdMember" => EtcdRecoveryMethod.Stop,
                 _ => EtcdRecoveryMethod.Start,
             },
             Description = action.Description,

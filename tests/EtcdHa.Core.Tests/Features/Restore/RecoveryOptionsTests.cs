@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Cluster.Diagnosis;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
@@ -59,6 +60,20 @@ public sealed class RecoveryOptionsTests
             "-FromMember infra0 -SingleMember",
             Assert.Single(found, o => o.Command.StartsWith("Restore-", StringComparison.Ordinal)).Command,
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_option_that_stops_a_member_with_an_unmounted_disk_has_the_method_Stop()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, Wiped]));
+        HostEtcd unmounted = facts.Hosts[2].Etcd with { MissingMount = new("/var/lib/etcd", "/etc/fstab") };
+        facts = facts with { Hosts = [.. facts.Hosts.Take(2), facts.Hosts[2] with { Etcd = unmounted }] };
+
+        IReadOnlyList<EtcdRecoveryOption> found =
+            Options(facts.With(facts.View with { Hosts = facts.Hosts.ToDictionary(h => h.Member.Name, h => h.Etcd) }));
+
+        Assert.Equal(
+            EtcdRecoveryMethod.Stop, Assert.Single(found, o => o.Command.Contains("Stop-EtcdMember", StringComparison.Ordinal)).Method);
     }
 
     private static IReadOnlyList<EtcdRecoveryOption> Options(ClusterFacts facts) => RecoveryOptions.Of(facts);
