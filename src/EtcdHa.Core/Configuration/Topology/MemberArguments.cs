@@ -83,5 +83,9 @@ internal static class MemberArguments
     }
 
     private static Regex AddressOf(EtcdMember member)
-        => new($@"(?<![\w.:]){Regex.Escape(member.Address)}(?![\w.])", RegexOptions.CultureInvariant);
+    {
+        // After an IPv4 address, a colon starts the port. After an IPv6 address, it starts another group of a longer address.
+        string continuation = member.Address.Contains(':', StringComparison.Ordinal) ? @"[\w.]|:\w" : @"[\w.]";
+        return new($@"(?<![\w.:]){Regex.Escape(member.Address)}(?!{continuation})", RegexOptions.CultureInvariant);
+    }
 }

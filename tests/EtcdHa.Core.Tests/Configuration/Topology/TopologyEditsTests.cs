@@ -20,6 +20,17 @@ public sealed class TopologyEditsTests
     }
 
     [Theory]
+    [InlineData("fd00::1", "host: fd00::1:5", false)]
+    [InlineData("fd00::1", "host: fd00::15", false)]
+    [InlineData("fd00::1", "host: fd00::1", true)]
+    [InlineData("fd00::1", "fd00::1: infra0", true)]
+    [InlineData("fd00::1", "https://[fd00::1]:2379", true)]
+    [InlineData("10.0.0.6", "https://10.0.0.6:2379", true)]
+    [InlineData("10.0.0.6", "https://10.0.0.60:2379", false)]
+    public void An_address_is_not_found_inside_a_longer_address(string address, string text, bool isFound)
+        => Assert.Equal(isFound, new EtcdMember("infra0", address).IsMentionedIn(text));
+
+    [Theory]
     [InlineData("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", EtcdKeyAlgorithm.EcdsaP256, false)]
     [InlineData("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", EtcdKeyAlgorithm.EcdsaP256, true)]
     [InlineData("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", EtcdKeyAlgorithm.Rsa3072, true)]
