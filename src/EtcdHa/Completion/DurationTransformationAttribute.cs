@@ -27,13 +27,25 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
         // PowerShell parses an unquoted 10s as a number, because the suffix s means Int16. ConvertTo<string> recovers the text that the
         // user typed, including the suffix.
         string text = LanguagePrimitives.ConvertTo<string>(inputData).Trim();
+        try
+        {
+            return Parse(text, isNumeric: value is ValueType);
+        }
+        catch (OverflowException e)
+        {
+            throw new ArgumentTransformationMetadataException($"'{text}' is too long for a duration. {Forms}", e);
+        }
+    }
+
+    private TimeSpan Parse(string text, bool isNumeric)
+    {
         if (GoDuration.TryParse(text, out TimeSpan duration))
         {
             return duration;
         }
 
         if (text.IndexOf('d', StringComparison.OrdinalIgnoreCase) is > 0 and var end
-            && int.TryParse(text[..end], NumberStyles.None, CultureInfo.InvariantCulture, out int days)
+            && long.TryParse(text[..end], NumberStyles.None, CultureInfo.InvariantCulture, out long days)
             && (end == text.Length - 1 || GoDuration.TryParse(text[(end + 1)..], out duration)))
         {
             return TimeSpan.FromDays(days) + duration;
@@ -44,7 +56,7 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
             return TimeSpan.FromSeconds(double.Parse(text, CultureInfo.InvariantCulture));
         }
 
-        if (value is ValueType || IsNumber(text))
+        if (isNumeric || IsNumber(text))
         {
             throw new ArgumentTransformationMetadataException($"'{text}' has no unit. {Forms}");
         }

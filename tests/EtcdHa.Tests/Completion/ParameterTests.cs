@@ -69,6 +69,13 @@ public sealed class ParameterTests : IDisposable
     public void A_duration_without_a_unit_is_refused_because_PowerShell_would_count_ticks(string argument) =>
         Wording.Approve(Refusal($"Test-Parameter -Duration {argument}"));
 
+    [Theory]
+    [InlineData("99999999d")]
+    [InlineData("99999999999d")]
+    [InlineData("10675199d24h")]
+    public void A_duration_that_is_too_long_is_refused_and_the_error_quotes_it(string text) =>
+        Assert.Contains($"'{text}' is too long", Refusal($"Test-Parameter -Duration {text}"), StringComparison.Ordinal);
+
     [Fact]
     public void Kubernetes_versions_complete_newest_first()
     {
