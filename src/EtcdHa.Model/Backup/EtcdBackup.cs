@@ -68,7 +68,7 @@ public sealed record EtcdBackup : ICompactJson
     /// recorded.</summary>
     public string? EncryptedSha256 { get; init; }
 
-    /// <summary>Whether -CopyCommand copied the backup to another location; null if no copy command was given.</summary>
+    /// <summary>Whether -CopyScript copied the backup to another location; null without that parameter.</summary>
     public bool? IsCopied { get; init; }
 
     /// <summary>Returns the path of the snapshot.</summary>

@@ -33,7 +33,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Encrypt a backup and copy it to another host</summary>
-/// <code>$topology | Backup-EtcdCluster -Path ./backups -CopyCommand { scp (Protect-EtcdSnapshot $args[0] -CertificatePath ./safe.crt)
+/// <code>$topology | Backup-EtcdCluster -Path ./backups -CopyScript { scp (Protect-EtcdSnapshot $args[0] -CertificatePath ./safe.crt)
 /// safe:/backups/ }</code>
 /// <para>If the copy fails, the cmdlet reports an error and keeps the local backup. This example copies only the snapshot, not the
 /// NAME.cluster folder.</para>
@@ -79,7 +79,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
     /// file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.
     /// </summary>
     [Parameter, ValidateNotNull]
-    public object? CopyCommand { get; set; }
+    public object? CopyScript { get; set; }
 
     // If -Path is a file, only the first cluster can write it.
     private protected override bool IsSequential => BackupFiles.CompressionOf(_path) is not null;
@@ -98,7 +98,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
 
         EtcdBackup backup = await new ClusterBackup(cluster.Context, cluster.Members) { Compression = Compression }
             .TakeAsync(_path, cancellationToken);
-        if (CopyCommand is { } command)
+        if (CopyScript is { } command)
         {
             string? problem = await cluster.Pipeline.CallAsync(command, backup.Path);
             backup = backup with { IsCopied = problem is null };

@@ -56,6 +56,8 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 {
     private const string ByPath = "Path";
     private const string ByLiteralPath = "LiteralPath";
+    private const string ByPathWithCluster = "PathWithCluster";
+    private const string ByLiteralPathWithCluster = "LiteralPathWithCluster";
     private const int ThrottleLimit = 32;
 
     private readonly List<string> _files = [];
@@ -64,35 +66,43 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 
     /// <summary>The paths of the snapshot files. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByPath)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = ByPathWithCluster)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
     /// <summary>The paths of the snapshot files. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]
+    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPathWithCluster)]
     [Alias("PSPath")]
     [ValidateNotNullOrEmpty]
     public string[] LiteralPath { get; set; } = [];
 
     /// <summary>The topology of the running cluster to compare the snapshots with.</summary>
-    [Parameter, ValidateNotNull, TopologyTransformation]
+    [Parameter(Mandatory = true, ParameterSetName = ByPathWithCluster)]
+    [Parameter(Mandatory = true, ParameterSetName = ByLiteralPathWithCluster)]
+    [ValidateNotNull, TopologyTransformation]
     public EtcdTopology? Topology { get; set; }
 
     /// <summary>Also starts a temporary etcd from the snapshot on a member's host. Requires -Topology.</summary>
     [Parameter]
     public SwitchParameter Boot { get; set; }
 
-    /// <summary>The member on whose host -Boot starts the temporary etcd. The default is a healthy follower.</summary>
+    /// <summary>
+    /// The member on whose host the temporary etcd starts. This parameter implies -Boot. The default is a healthy follower.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "a healthy follower")]
     [ArgumentCompleter(typeof(MemberCompleter))]
-    public string? Member { get; set; }
+    public string? BootMember { get; set; }
 
     /// <summary>The staging folder that contains the client certificates. The default is etcd-staging next to the topology file.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
+    [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster)]
+    [ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
     /// <summary>The SSH user name and password. They are used for -Boot, and if the members are reachable only through SSH.</summary>
-    [Parameter, Credential]
+    [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster), Credential]
     public PSCredential? Credential { get; set; }
 
     /// <summary>
@@ -103,11 +113,13 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     [Parameter]
     public SwitchParameter Quiet { get; set; }
 
+    private bool Boots => Boot || BootMember is not null;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
         this.RequireValid(Topology);
-        bool literal = ParameterSetName == ByLiteralPath;
+        bool literal = ParameterSetName is ByLiteralPath or ByLiteralPathWithCluster;
         foreach (string path in literal ? LiteralPath : Path)
         {
             int before = _files.Count;
@@ -121,15 +133,15 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     {
         this.Require(Topology ?? (object)_files, () =>
         {
-            if (Boot && Topology is null)
+            if (Boots && Topology is null)
             {
                 throw new EtcdTopologyException(EtcdError.BootRequiresTopology);
             }
 
-            if (Topology is not null && Member is not null
-                && !Topology.Members.Any(m => m.Name.Equals(Member, StringComparison.OrdinalIgnoreCase)))
+            if (Topology is not null && BootMember is not null
+                && !Topology.Members.Any(m => m.Name.Equals(BootMember, StringComparison.OrdinalIgnoreCase)))
             {
-                throw new EtcdTopologyException(EtcdError.MemberNotFound, Member, string.Join(", ", Topology.Members));
+                throw new EtcdTopologyException(EtcdError.MemberNotFound, BootMember, string.Join(", ", Topology.Members));
             }
 
             _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
@@ -166,7 +178,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 return await SnapshotVerifier.BootAsync(cluster.Hosts, topology, member, snapshot, cluster.Events, cancellationToken);
             }
 
-            await TestAsync(pipeline, Compare, Boot ? StartAsync : null, cancellationToken);
+            await TestAsync(pipeline, Compare, Boots ? StartAsync : null, cancellationToken);
         }
 
         if (Quiet)
@@ -213,7 +225,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         IReadOnlyList<EtcdMember> members = view.Quorum.Topology.Members;
         string? healthy = view.Quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .MinBy(m => m.IsLeader)?.Member?.Name;
-        return members.FirstOrDefault(m => m.Name.Equals(Member ?? healthy, StringComparison.OrdinalIgnoreCase)) ?? members[0];
+        return members.FirstOrDefault(m => m.Name.Equals(BootMember ?? healthy, StringComparison.OrdinalIgnoreCase)) ?? members[0];
     }
 
     private static string? Explain(EtcdSnapshotHashCheck verification) => verification switch

@@ -23,7 +23,7 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet needs no quorum and no client certificate, so it works even if all certificates have expired. Private keys stay on the
 /// hosts; a host reports only whether a key matches its certificate.</para>
 /// <para>If a host cannot be inspected, the cmdlet reports an error. If a member does not respond on its ports, the cmdlet returns a row
-/// that says so. In both cases, the cmdlet waits no longer than -Timeout, and still returns the other certificates.</para>
+/// that says so. In both cases, the cmdlet waits no longer than -ResponseTimeout, and still returns the other certificates.</para>
 /// <para>The Findings property of each row lists the certificate's problems, such as Expired, Expiring, Missing, Unreadable, WrongCa,
 /// KeyMismatch or ServedMismatch. The State property shows the most severe problem. ServedMismatch means that the certificate file was
 /// renewed, but the running process still presents a different certificate.</para>
@@ -74,7 +74,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
     /// or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 3600)]
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
+    public TimeSpan ResponseTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     private protected override string Activity => "Checking certificates";
     private protected override StagingUse Staging => StagingUse.IfPresent;
@@ -105,7 +105,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
             async (place, output, token) =>
             {
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-                limit.CancelAfter(Timeout);
+                limit.CancelAfter(ResponseTimeout);
                 try
                 {
                     await place.ObserveAsync(new CertificateInspector(cluster.Connector, review, output.Log, limit.Token));
@@ -113,7 +113,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
                 catch (OperationCanceledException e) when (!token.IsCancellationRequested)
                 {
                     throw new EtcdTimeoutException(
-                        e, EtcdError.RemoteCommandTimeout, place.Name, "list its certificates", Timeout.TotalSeconds)
+                        e, EtcdError.RemoteCommandTimeout, place.Name, "list its certificates", ResponseTimeout.TotalSeconds)
                     {
                         Subject = place.Name,
                     };

@@ -66,6 +66,9 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
+    /// <summary>Hides -FailedMembers, because piped results do not select the members that this cmdlet checks.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     private protected override string Activity => "Inspecting the control plane";
 
     private protected override StagingUse Staging => StagingUse.IfPresent;

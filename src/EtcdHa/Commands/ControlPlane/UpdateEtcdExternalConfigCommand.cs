@@ -50,13 +50,13 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member")]
     [ArgumentCompleter(typeof(MemberCompleter))]
-    public override string[]? Member { get; set; }
+    public string? CertificateMember { get; set; }
 
     /// <summary>
     /// How long to wait for an API server to become ready after its restart. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(240);
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(240);
 
     /// <summary>
     /// Also updates an API server whose current etcd endpoints include none of this cluster's members. By default, such an API server is
@@ -69,14 +69,39 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter Restart { get; set; }
 
+    /// <summary>Hides the inherited -Member parameter, because the API servers always get the endpoints of all members.</summary>
+    public override string[]? Member { get; set; }
+
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
     private protected override string Activity => "Updating the control plane";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.ConfigureClients, members);
 
-    private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
+    private protected override void Check(EtcdTopology topology)
+    {
+        ControlPlaneRules.RequireHosts(topology);
+        CertificateMemberOf(topology);
+    }
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = Timeout };
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new ExternalConfigProcedure(context, members[0]) { MayReplaceOtherEtcd = AllowOtherCluster, AlwaysRestarts = Restart };
+        => new ExternalConfigProcedure(context, CertificateMemberOf(context.Topology))
+        {
+            MayReplaceOtherEtcd = AllowOtherCluster,
+            AlwaysRestarts = Restart,
+        };
+
+    private EtcdMember CertificateMemberOf(EtcdTopology topology)
+    {
+        if (CertificateMember is null)
+        {
+            return topology.Members[0];
+        }
+
+        return topology.Members.FirstOrDefault(member => member.Name.Equals(CertificateMember, StringComparison.OrdinalIgnoreCase))
+            ?? throw new EtcdTopologyException(EtcdError.MemberNotFound, CertificateMember, string.Join(", ", topology.Members));
+    }
 }

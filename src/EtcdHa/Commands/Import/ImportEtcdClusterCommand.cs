@@ -68,6 +68,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     private const string Activity = "Importing the cluster";
     private const string OfHost = "Host";
     private const string OfTopology = "Topology";
+    private const string OfRefresh = "Refresh";
 
     private readonly List<FleetCluster> _clusters = [];
     private SshConnectionLease? _connections;
@@ -79,27 +80,28 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfHost), ValidateNotNull]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
-    public EtcdSshTarget SshTarget { get; set; } = null!;
+    public EtcdSshTarget? SshTarget { get; set; }
 
     /// <summary>
     /// The cluster's topology, or the path of its topology file. The cmdlet uses the topology's SSH settings to reach the hosts. Use this
     /// parameter to re-create a missing staging folder, or together with -Refresh to update an outdated staging folder.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfTopology)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfRefresh)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
-    public EtcdTopology Topology { get; set; } = null!;
+    public EtcdTopology? Topology { get; set; }
 
     /// <summary>
     /// Reads the cluster's current state from the hosts, and updates the topology file and the existing staging folder to match.
     /// </summary>
-    [Parameter(ParameterSetName = OfTopology)]
+    [Parameter(Mandatory = true, ParameterSetName = OfRefresh)]
     public SwitchParameter Refresh { get; set; }
 
     /// <summary>
     /// With -Refresh, the UID or ID of the cluster to read from, if it has another UID than the topology or cannot be identified. The
     /// topology then describes that cluster, and every later command works on it. The error that refuses the refresh shows the value.
     /// </summary>
-    [Parameter(ParameterSetName = OfTopology), ValidateNotNullOrEmpty]
+    [Parameter(ParameterSetName = OfRefresh), ValidateNotNullOrEmpty]
     public string? SourceCluster { get; set; }
 
     /// <summary>
@@ -110,10 +112,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     public string? StagingPath { get; set; }
 
     /// <summary>
-    /// The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts. Ignored with
-    /// -Refresh.
+    /// The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "detected on the hosts")]
+    [Parameter(ParameterSetName = OfHost), Parameter(ParameterSetName = OfTopology)]
+    [ValidateNotNullOrEmpty, PSDefaultValue(Help = "detected on the hosts")]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
@@ -161,7 +163,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     protected override void ProcessRecord()
     {
         this.RequireValid(Topology);
-        this.Require(SshTarget ?? (object)Topology, () =>
+        this.Require(SshTarget ?? (object?)Topology, () =>
         {
             string staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
             TopologyRules.RequireValidName(Name);

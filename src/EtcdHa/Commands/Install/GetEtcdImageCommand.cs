@@ -83,9 +83,13 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     [Parameter]
     public SwitchParameter All { get; set; }
 
-    /// <summary>With -All, omits the etcd image, as kubeadm does for a control plane with external etcd.</summary>
+    /// <summary>
+    /// Returns all images except the etcd image, as kubeadm does for a control plane with external etcd. This parameter implies -All.
+    /// </summary>
     [Parameter]
     public SwitchParameter ExternalEtcd { get; set; }
+
+    private bool ListsAll => All || ExternalEtcd;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -126,14 +130,14 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
         }
     }
 
-    private bool IsDesired(EtcdImageReference image) => KubeadmImages.IsEtcd(image) ? !(All && ExternalEtcd) : All;
+    private bool IsDesired(EtcdImageReference image) => KubeadmImages.IsEtcd(image) ? !ExternalEtcd : ListsAll;
 
     private void Write(EtcdTopology topology, object target)
     {
         // A failure is non-terminating, so that the remaining versions are still returned.
         this.Attempt(target, () =>
         {
-            if (All)
+            if (ListsAll)
             {
                 WriteObject(KubeadmImages.All(topology, ImageRepository).Where(IsDesired), enumerateCollection: true);
             }

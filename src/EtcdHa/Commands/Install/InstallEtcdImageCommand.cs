@@ -27,7 +27,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Pull over a slow connection</summary>
-/// <code>$topology | Install-EtcdImage -Member infra1 -Timeout 1200</code>
+/// <code>$topology | Install-EtcdImage -Member infra1 -PullTimeout 1200</code>
 /// <para>Allows 20 minutes for the pull on one host.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdImage", SupportsShouldProcess = true)]
@@ -36,7 +36,7 @@ public sealed class InstallEtcdImageCommand : GuideCommand
 {
     /// <summary>How long to wait for a host to pull the image. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
     [Parameter, Duration(1, 86400)]
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(600);
+    public TimeSpan PullTimeout { get; set; } = TimeSpan.FromSeconds(600);
 
     private protected override string Activity => "Pulling the etcd image";
 
@@ -47,5 +47,5 @@ public sealed class InstallEtcdImageCommand : GuideCommand
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new PullImagesProcedure(context, members, Timeout);
+        => new PullImagesProcedure(context, members, PullTimeout);
 }

@@ -29,7 +29,8 @@ namespace EtcdHa.Commands;
 /// <code>$topology | Clear-EtcdAlarm -Recover</code>
 /// <para>Prompts for confirmation, then compacts and defragments each database and clears the alarm.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Clear, "EtcdAlarm", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[Cmdlet(VerbsCommon.Clear, "EtcdAlarm", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
+    DefaultParameterSetName = "Clear")]
 [OutputType(typeof(EtcdOperation))]
 public sealed class ClearEtcdAlarmCommand : ProcedureCommand
 {
@@ -41,14 +42,14 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</summary>
-    [Parameter]
+    [Parameter(Mandatory = true, ParameterSetName = nameof(Recover))]
     public SwitchParameter Recover { get; set; }
 
     /// <summary>
     /// The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups
     /// are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, ParameterSetName = nameof(AcceptDataLoss)), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(ClusterNameCompleter))]
     public string[]? AcceptDataLoss { get; set; }
 
@@ -56,7 +57,7 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
     /// With -AcceptDataLoss, the backup folders that you gave Get-EtcdCluster. The cmdlet accepts a loss only if the hosts, the staging
     /// folder or these backups show it.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
+    [Parameter(ParameterSetName = nameof(AcceptDataLoss)), ValidateNotNullOrEmpty, SupportsWildcards]
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>
@@ -64,18 +65,18 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
     /// revision must list its keys again; API servers do this automatically. If clients often write large values, keep fewer revisions to
     /// free more space.
     /// </summary>
-    [Parameter, ValidateRange(0, long.MaxValue)]
+    [Parameter(ParameterSetName = nameof(Recover)), ValidateRange(0, long.MaxValue)]
     public long KeepRevision { get; set; } = 1000;
 
     /// <summary>Continues even if the cluster loses its quorum during the operation, for example because it has a single member.</summary>
-    [Parameter]
+    [Parameter(ParameterSetName = nameof(Recover))]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>
     /// How long to wait until it is safe to defragment each member, and for the cluster to become healthy afterwards. Specify a duration
     /// such as 90s or 5m, or a number of seconds.
     /// </summary>
-    [Parameter, Duration(1, 86400)]
+    [Parameter(ParameterSetName = nameof(Recover)), Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>

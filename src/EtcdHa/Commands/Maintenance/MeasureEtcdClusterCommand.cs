@@ -16,7 +16,7 @@ namespace EtcdHa.Commands;
 /// (DatabaseSize) is 95% of the database quota. To shrink the database, see Optimize-EtcdDatabase. Pending writes and slow requests have no
 /// limit, but their counts should not grow over time.</para>
 /// <para>By default, events such as leader changes are counted from the time when etcd started, and are shown as an average per 15 minutes.
-/// To measure the current performance instead, specify a measuring period with -Interval.</para>
+/// To measure the current performance instead, specify a measuring period with -Duration.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
@@ -26,7 +26,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Measure the current disk latency</summary>
-/// <code>$topology | Measure-EtcdCluster -Interval 10 | Where-Object Metric -eq WalFsync</code>
+/// <code>$topology | Measure-EtcdCluster -Duration 10 | Where-Object Metric -eq WalFsync</code>
 /// <para>Measures for ten seconds and returns one row for each member.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Measure, "EtcdCluster")]
@@ -38,7 +38,7 @@ public sealed class MeasureEtcdClusterCommand : ClusterCommand
     /// metrics cover the whole time since etcd started.
     /// </summary>
     [Parameter, Duration(0, 86400)]
-    public TimeSpan Interval { get; set; }
+    public TimeSpan Duration { get; set; }
 
     /// <summary>Hides -ThrottleLimit, because all members must be measured during the same interval.</summary>
     public override int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
@@ -49,7 +49,7 @@ public sealed class MeasureEtcdClusterCommand : ClusterCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdMeasurement> rows = await ClusterMeasurement.RunAsync(
-            cluster.Topology, cluster.Members, cluster.Hosts, Interval, cluster.Events.HostFailed,
+            cluster.Topology, cluster.Members, cluster.Hosts, Duration, cluster.Events.HostFailed,
             TimeProvider.System, cancellationToken);
         cluster.Pipeline.WriteObjects(rows.Select(row => row with { StagingPath = cluster.StagingPath }));
     }

@@ -39,12 +39,21 @@ namespace EtcdHa.Commands;
 /// <code>$topology | Remove-EtcdMember -MemberId 8211f1d0f64f3269</code>
 /// <para>Use -MemberId for a member that was added with etcdctl. Get-EtcdMember shows such a member as NotInTopology.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Remove, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[Cmdlet(VerbsCommon.Remove, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
+    DefaultParameterSetName = nameof(Member))]
 [OutputType(typeof(EtcdOperation))]
 public sealed class RemoveEtcdMemberCommand : ProcedureCommand
 {
+    /// <summary>
+    /// The name of the member to remove. Wildcards are allowed, but must match one member. If you pipe in an object that has a Member
+    /// property, the cmdlet takes the member from that property.
+    /// </summary>
+    [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = nameof(Member))]
+    [SupportsWildcards, ValidateNotNullOrEmpty, ArgumentCompleter(typeof(MemberCompleter))]
+    public override string[]? Member { get; set; }
+
     /// <summary>The hexadecimal ID of a member that is not in the topology.</summary>
-    [Parameter, ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, ParameterSetName = nameof(MemberId)), ValidateNotNullOrEmpty]
     public string? MemberId { get; set; }
 
     /// <summary>

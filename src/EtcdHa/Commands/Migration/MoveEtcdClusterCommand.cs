@@ -49,7 +49,7 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
     /// Kubernetes nodes. The members get the topology's shared settings, such as the image and the extra arguments.
     /// </summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
-    public EtcdMember[] NewMember { get; set; } = null!;
+    public EtcdMember[] NewMember { get; set; } = [];
 
     /// <summary>Stops before the old members are removed, so that you can test the cluster and update other etcd clients.</summary>
     [Parameter(ParameterSetName = Forward)]

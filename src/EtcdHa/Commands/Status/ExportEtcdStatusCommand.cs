@@ -57,7 +57,7 @@ namespace EtcdHa.Commands;
 /// <code>$topology | Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path ./report.html</code>
 /// <para>Writes one HTML page.</para>
 /// </example>
-[Cmdlet(VerbsData.Export, "EtcdStatus", SupportsShouldProcess = true)]
+[Cmdlet(VerbsData.Export, "EtcdStatus", SupportsShouldProcess = true, DefaultParameterSetName = "Text")]
 [OutputType(typeof(string), typeof(FileInfo))]
 public sealed class ExportEtcdStatusCommand : PSCmdlet
 {
@@ -72,15 +72,15 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
     public EtcdStatusFormat Format { get; set; }
 
     /// <summary>The path of the file to write. Wildcards are not expanded. By default, the text is written to the pipeline.</summary>
-    [Parameter, Alias("LiteralPath"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
+    [Parameter(Mandatory = true, ParameterSetName = nameof(Path)), Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string? Path { get; set; }
 
     /// <summary>Replaces an existing HTML report. Files in the other formats are always replaced, because monitoring jobs repeat.</summary>
-    [Parameter]
+    [Parameter(ParameterSetName = nameof(Path))]
     public SwitchParameter Force { get; set; }
 
     /// <summary>Returns a FileInfo object for the file that the cmdlet wrote.</summary>
-    [Parameter]
+    [Parameter(ParameterSetName = nameof(Path))]
     public SwitchParameter PassThru { get; set; }
 
     /// <inheritdoc/>

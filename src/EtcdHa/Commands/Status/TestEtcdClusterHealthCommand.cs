@@ -32,7 +32,7 @@ namespace EtcdHa.Commands;
 /// certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</para>
 /// <para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control
 /// plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login
-/// counts toward -CommandTimeout. With -Wait, an SSH login that exceeds -CommandTimeout is not aborted. The next health check attempt
+/// counts toward -ResponseTimeout. With -Wait, an SSH login that exceeds -ResponseTimeout is not aborted. The next health check attempt
 /// continues to wait for the same login.</para>
 /// <para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs
 /// differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an
@@ -115,7 +115,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     /// number of seconds.
     /// </summary>
     [Parameter, Duration(1, 3600)]
-    public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(5);
+    public TimeSpan ResponseTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.
@@ -249,7 +249,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         async Task<EtcdEndpointHealth> CheckAsync(MemberWork work)
         {
             EtcdEndpointHealth row = await ProbeOf(work.Topology).CheckAsync(
-                work.Topology, work.Member, new(credentials[work.StagingPath], CommandTimeout), cancellationToken);
+                work.Topology, work.Member, new(credentials[work.StagingPath], ResponseTimeout), cancellationToken);
             return row with { StagingPath = work.StagingPath };
         }
 

@@ -31,7 +31,10 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
 
-    /// <summary>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</summary>
+    /// <summary>
+    /// The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the
+    /// addition of one new member, so its result does not depend on -Member.
+    /// </summary>
     [Parameter]
     public EtcdQuorumAction Action { get; set; }
 

@@ -36,10 +36,11 @@ public sealed class UninstallEtcdClusterCommand : ProcedureCommand
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
-    /// How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as
+    /// 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 3600)]
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(90);
+    public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(90);
 
     /// <summary>Continues even if the remaining members lose their quorum.</summary>
     [Parameter]
@@ -56,8 +57,8 @@ public sealed class UninstallEtcdClusterCommand : ProcedureCommand
 
     private protected override OperationSettings Limits => new()
     {
-        HealthTimeout = Timeout,
-        StopTimeout = Timeout,
+        HealthTimeout = StopTimeout,
+        StopTimeout = StopTimeout,
         MayLoseQuorum = AllowQuorumLoss,
     };
 

@@ -39,7 +39,7 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     public void Boot_requires_a_topology_and_one_of_its_members()
     {
         Refusal("Test-EtcdSnapshot good.db -Boot", "BootRequiresTopology", "TestEtcdSnapshot");
-        Refusal($"Test-EtcdSnapshot good.db -Boot -Topology ({Topology}) -Member infra7", "MemberNotFound", "TestEtcdSnapshot");
+        Refusal($"Test-EtcdSnapshot good.db -Topology ({Topology}) -BootMember infra7", "MemberNotFound", "TestEtcdSnapshot");
     }
 
     [Fact]

@@ -90,7 +90,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
                 "$target = New-EtcdSshTarget 127.0.0.1 -Port $listener.LocalEndpoint.Port -UserName admin -IdentityFile ./id_rsa "
                 + "-KnownHostsFile ./known_hosts -ConnectTimeout 10m");
             EtcdEndpointHealth[] rows =
-                All<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -From $target -Client ApiServer -CommandTimeout 1");
+                All<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -From $target -Client ApiServer -ResponseTimeout 1");
             Assert.Equal(3, rows.Length);
             Assert.All(rows, row => Assert.Equal(
                 (false, $"context deadline exceeded (SSH connection to admin@{silent})", $"admin@{silent}"),

@@ -41,6 +41,8 @@ public sealed class BaseClassTests : CommandTest
     [InlineData("Get-EtcdCluster", "FailureLimit")]
     [InlineData("Compare-EtcdCluster", "StaleData")]
     [InlineData("Copy-EtcdClientFiles", "FailedMembers")]
+    [InlineData("Test-EtcdExternalConfig", "FailedMembers")]
+    [InlineData("Update-EtcdExternalConfig", "FailedMembers")]
     public void A_cmdlet_does_not_offer_a_parameter_that_it_would_ignore(string cmdlet, string parameter)
         => Assert.DoesNotContain(parameter, One<CmdletInfo>($"Get-Command {cmdlet}").Parameters.Keys);
 

@@ -16,7 +16,8 @@ public sealed class SurfaceTests : CommandTest
 
     [Fact]
     public void Every_duration_is_a_TimeSpan() => Assert.All(
-        Parameters.Where(p => ((string[])["Timeout", "Sec", "Interval", "Pause", "Validity", "Within"]).Any(p.Parameter.Name.EndsWith)),
+        Parameters.Where(
+            p => ((string[])["Timeout", "Sec", "Interval", "Duration", "Pause", "Validity", "Within"]).Any(p.Parameter.Name.EndsWith)),
         p => Assert.Equal(typeof(TimeSpan), Nullable.GetUnderlyingType(p.Parameter.ParameterType) ?? p.Parameter.ParameterType));
 
     [Theory]
@@ -34,6 +35,38 @@ public sealed class SurfaceTests : CommandTest
     public void Force_exists_only_where_it_overwrites_a_local_file() => Assert.Equal(
         ["Export-EtcdStatus", "Export-EtcdTopology", "Import-EtcdCertificate", "New-EtcdExternalConfig", "New-EtcdKubeadmConfig"],
         Parameters.Where(p => p.Parameter.Name == "Force").Select(p => p.Cmdlet).Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Timeout_exists_only_where_it_limits_the_whole_wait_for_a_cluster() => Assert.Equal(
+        ["Get-EtcdCluster", "Test-EtcdClusterHealth"],
+        Parameters.Where(p => p.Parameter.Name == "Timeout").Select(p => p.Cmdlet).Order(StringComparer.Ordinal));
+
+    [Theory]
+    [InlineData("Import-EtcdCluster", "KubernetesVersion", "Refresh")]
+    [InlineData("Clear-EtcdAlarm", "Recover", "AcceptDataLoss")]
+    [InlineData("Remove-EtcdMember", "Member", "MemberId")]
+    public void A_parameter_cannot_be_combined_with_one_that_would_disable_it(string cmdlet, string parameter, string other)
+        => Assert.All(SetsWith(cmdlet, parameter), set => Assert.DoesNotContain(set.Parameters, p => p.Name == other));
+
+    [Theory]
+    [InlineData("Import-EtcdCluster", "SourceCluster", "Refresh")]
+    [InlineData("Clear-EtcdAlarm", "KeepRevision", "Recover")]
+    [InlineData("Clear-EtcdAlarm", "BackupPath", "AcceptDataLoss")]
+    [InlineData("Export-EtcdStatus", "PassThru", "Path")]
+    [InlineData("Test-EtcdSnapshot", "StagingPath", "Topology")]
+    public void A_parameter_requires_the_one_that_gives_it_an_effect(string cmdlet, string parameter, string required)
+        => Assert.All(SetsWith(cmdlet, parameter), set => Assert.Contains(set.Parameters, p => p.Name == required && p.IsMandatory));
+
+    [Theory]
+    [InlineData("'./a.db' | Test-EtcdSnapshot -Topology ./etcd.yaml -BootMember infra7")]
+    [InlineData("Get-Item ./a.db | Test-EtcdSnapshot -Topology ./etcd.yaml -BootMember infra7")]
+    [InlineData($"{WithoutSsh} -ControlPlane 127.0.0.1:1 | Update-EtcdExternalConfig -CertificateMember infra7")]
+    public void An_unknown_member_name_is_refused(string call)
+        => Assert.Equal(["MemberNotFound"], Session.Invoke($"{Exported} Set-Content ./a.db x; {call}").ErrorIds);
+
+    [Fact]
+    public void ExternalEtcd_implies_All() => Assert.Equal(
+        All<string>("(Get-EtcdImage v1.34.1 -All).Image -notmatch '/etcd:'"), All<string>("(Get-EtcdImage v1.34.1 -ExternalEtcd).Image"));
 
     [Fact]
     public void Every_cmdlet_that_can_take_a_member_down_has_a_high_impact() => Assert.All(
@@ -75,6 +108,9 @@ public sealed class SurfaceTests : CommandTest
     [InlineData("$topology | Add-EtcdMember infra3=10.0.0.9 -WhatIf")]
     [InlineData("Import-EtcdCertificate ./etcd.yaml ./*.crt -WhatIf")]
     [InlineData("Import-EtcdCluster ./etcd.yaml -Refresh -WhatIf")]
+    [InlineData("$topology | Import-EtcdCluster -Refresh -WhatIf")]
+    [InlineData("$topology | Import-EtcdCluster -KubernetesVersion v1.34.1 -WhatIf")]
+    [InlineData("$topology | Remove-EtcdMember -MemberId 8211f1d0f64f3269 -WhatIf")]
     [InlineData("Import-EtcdCluster 127.0.0.1:1 -WhatIf")]
     [InlineData("Get-EtcdSshHostKey ./etcd.yaml")]
     [InlineData("Get-EtcdSshHostKey 127.0.0.1:1")]
@@ -179,6 +215,14 @@ public sealed class SurfaceTests : CommandTest
 
     [Fact]
     public void A_negative_timeout_is_refused() => Assert.NotEmpty(Session.Invoke("New-EtcdSshTarget h -ConnectTimeout '-5'").Errors);
+
+    private CommandParameterSetInfo[] SetsWith(string cmdlet, string parameter)
+    {
+        CommandParameterSetInfo[] sets =
+            [.. One<CmdletInfo>($"Get-Command {cmdlet}").ParameterSets.Where(set => set.Parameters.Any(p => p.Name == parameter))];
+        Assert.NotEmpty(sets);
+        return sets;
+    }
 
     private EtcdBackup BackupAt(string name)
     {

@@ -44,7 +44,7 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
     public void Fault71_A_backup_whose_copy_command_fails_is_kept_and_the_failure_is_reported()
     {
         Session.Set("backups", Path.Combine(Cluster.Folder, "copied"));
-        ScriptResult result = Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging -CopyCommand { cp $args[0] /nowhere/ }");
+        ScriptResult result = Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging -CopyScript { cp $args[0] /nowhere/ }");
         Assert.StartsWith("BackupCopyFailed,", result.Errors[^1].FullyQualifiedErrorId, StringComparison.Ordinal);
         EtcdBackup backup = result.As<EtcdBackup>().Single();
         Assert.Equal((false, true), (backup.IsCopied, backup.IsVerified));

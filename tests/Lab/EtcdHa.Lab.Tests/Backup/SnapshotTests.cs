@@ -40,7 +40,7 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
         await using (ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging))
         {
             snapshot =
-                Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Topology $topology -Boot -Member infra1 -StagingPath $staging").Single();
+                Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Topology $topology -BootMember infra1 -StagingPath $staging").Single();
             WatchReport seen = observer.Seen();
             Assert.True(seen is { MinProcesses: 3, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
         }

@@ -46,7 +46,7 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
         using (Faults.WithoutSsh(controlPlane))
         {
             Assert.Equal(EtcdClusterState.Degraded, Status().State);
-            Assert.Equal([false], Run(Quiet + " -Timeout 5").As<bool>());
+            Assert.Equal([false], Run(Quiet + " -ResponseTimeout 5").As<bool>());
         }
     }
 

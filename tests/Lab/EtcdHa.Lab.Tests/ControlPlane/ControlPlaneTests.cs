@@ -44,7 +44,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
 
         IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>(
-            $"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -Client ApiServer -CommandTimeout 20");
+            $"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -Client ApiServer -ResponseTimeout 20");
 
         Assert.Equal(Hosts.Select(h => h.Name), rows.Select(r => r.Member!.Name));
         Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
@@ -60,7 +60,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
             "nft delete table ip etcdha_test");
 
         IReadOnlyList<EtcdEndpointHealth> from =
-            Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -CommandTimeout 20");
+            Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -ResponseTimeout 20");
 
         Assert.Equal([false, true, true], from.Select(r => r.Healthy));
         Assert.Matches($"^{Hosts[0].Address}:2379 .* {Target}: ", from[0].Error);

@@ -65,7 +65,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(before, Hosts[2].Fingerprint());
 
         Hosts[2].Root($"echo {Hosts[1].Address} > /run/apiserver-refuses");
-        Assert.Equal("ApiServerRestartTimeout", IdOf(Refusal(Update + " -Timeout 10")));
+        Assert.Equal("ApiServerRestartTimeout", IdOf(Refusal(Update + " -HealthTimeout 10")));
         Assert.Equal(manifest, Hosts[2].Root("cat " + ApiServer.Manifest));
         Hosts[2].Root(
             "until curl -ksS https://127.0.0.1:6443/readyz | grep -q ok; do sleep 0.2; done; echo nothing > /run/apiserver-refuses; "

@@ -153,7 +153,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         session.Set("staging", staging);
         while (!stop.IsCancellationRequested)
         {
-            down.Add(session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -CommandTimeout 10").As<EtcdEndpointHealth>()
+            down.Add(session.Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -ResponseTimeout 10").As<EtcdEndpointHealth>()
                 .Count(h => h.Error.Contains("refused", StringComparison.Ordinal)));
         }
     }

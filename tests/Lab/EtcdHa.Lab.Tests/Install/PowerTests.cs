@@ -13,14 +13,14 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
         {
             // If that host was the leader, the others need an election first.
             IReadOnlyList<EtcdEndpointHealth> rows = Eventually(
-                () => Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -CommandTimeout 3"),
+                () => Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -ResponseTimeout 3"),
                 rows => rows.Count(r => r.Healthy) == 2);
 
             EtcdEndpointHealth down = Assert.Single(rows, r => !r.Healthy);
             Assert.Equal(off.Name, down.Member!.Name);
             Assert.NotEmpty(down.Error);
             Assert.Null(down.Version);
-            Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -CommandTimeout 3"));
+            Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -ResponseTimeout 3"));
 
             Session.Set("impatient", Cluster.Topology.WithShortConnectTimeout(off));
             EtcdEndpointHealth throughSsh = Assert.Single(

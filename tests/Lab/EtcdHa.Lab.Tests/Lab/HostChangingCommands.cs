@@ -32,7 +32,7 @@ internal static class HostChangingCommands
         ["Restore-EtcdCluster"] = "T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"",
         ["Start-EtcdMember"] = "T | Start-EtcdMember -Member $member",
         ["Stop-EtcdMember"] = "T | Stop-EtcdMember -Member $member",
-        ["Test-EtcdSnapshot"] = "Test-EtcdSnapshot ./snapshot.db -Topology (T) -Boot -Member $member",
+        ["Test-EtcdSnapshot"] = "Test-EtcdSnapshot ./snapshot.db -Topology (T) -BootMember $member",
         ["Update-EtcdCluster -Undo"] = "T | Update-EtcdCluster -Undo",
         ["Uninstall-EtcdCluster"] = "T | Uninstall-EtcdCluster",
         ["Uninstall-EtcdMember"] = "T | Uninstall-EtcdMember -Member $member",

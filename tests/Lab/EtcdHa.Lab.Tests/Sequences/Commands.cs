@@ -76,7 +76,7 @@ internal static class Commands
         new("backup-member", 1, 1, c => $"T | Backup-EtcdCluster '{c.Backups}' -Member {c.Member.Name}", NothingToObserve),
         new("download", 1, 1, c => $"T | Copy-EtcdBackup '{c.Backups}'", NothingToObserve),
         new("prune", 1, 1, c => $"Remove-EtcdBackup '{c.Backups}' -KeepLast 1; 'pruned'", NothingToObserve),
-        new("boot-snapshot", 1, 2, c => $"Test-EtcdSnapshot '{c.Snapshot}' -Topology (T) -Boot -Member {c.Member.Name}", NothingToObserve),
+        new("boot-snapshot", 1, 2, c => $"Test-EtcdSnapshot '{c.Snapshot}' -Topology (T) -BootMember {c.Member.Name}", NothingToObserve),
         new("schedule", 2, 2,
             _ => "T | Register-EtcdBackupSchedule -Interval 24h -KeepLast 1 -CopyCommand 'cp -R \"$BACKUP_DIR/.\" /var/tmp/offsite'",
             (c, after) => c.AllMembers(after, host => host.HasBackupTimer)),

@@ -90,7 +90,7 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
     {
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
 
-        Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -CommandTimeout 1"));
+        Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -ResponseTimeout 1"));
         IReadOnlyList<EtcdEndpointHealth> rows =
             Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh");
         Assert.Equal(3, rows.Count);

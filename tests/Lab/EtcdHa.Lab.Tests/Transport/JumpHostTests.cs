@@ -48,7 +48,7 @@ public sealed class JumpHostTests : LabTest
         foreach (string path in (string[])["-ThroughSsh", "-From $hop"])
         {
             IReadOnlyList<EtcdEndpointHealth> rows =
-                Run<EtcdEndpointHealth>($"$behind | Test-EtcdClusterHealth -StagingPath $staging {path} -CommandTimeout 20");
+                Run<EtcdEndpointHealth>($"$behind | Test-EtcdClusterHealth -StagingPath $staging {path} -ResponseTimeout 20");
 
             Assert.Equal(Hosts.Select(h => h.Name), rows.Select(r => r.Member!.Name));
             Assert.All(rows, row => Assert.True(row.Healthy, row.Error));

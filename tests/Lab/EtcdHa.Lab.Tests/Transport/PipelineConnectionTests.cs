@@ -13,7 +13,7 @@ public sealed class PipelineConnectionTests(LabCluster cluster) : LabTest(cluste
 
         IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>("""
             $topology | Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath $staging | New-EtcdCertificateSet |
-                Copy-EtcdMemberFiles | Install-EtcdStaticPod | Test-EtcdClusterHealth -ThroughSsh -Wait -CommandTimeout 30
+                Copy-EtcdMemberFiles | Install-EtcdStaticPod | Test-EtcdClusterHealth -ThroughSsh -Wait -ResponseTimeout 30
             """);
 
         Assert.Equal(3, rows.Count);

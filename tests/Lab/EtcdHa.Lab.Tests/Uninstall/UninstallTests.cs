@@ -135,7 +135,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         return Assert.Single(both.SelectMany(r => r.As<EtcdMemberRemoval>()));
 
         static string Removal(string member)
-            => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -Timeout 20";
+            => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -StopTimeout 20";
     }
 
     private IReadOnlyList<LabHost> Build(out string staging)
