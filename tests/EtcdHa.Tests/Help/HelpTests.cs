@@ -55,6 +55,10 @@ public sealed partial class HelpTests : IDisposable
     });
 
     [Fact]
+    public void The_first_sentence_of_every_synopsis_fits_80_columns()
+        => Assert.All(Cmdlets(), cmdlet => Assert.Matches(@"^.{1,79}\.( |$)", Text(Help(cmdlet.Name), "Synopsis")));
+
+    [Fact]
     public void Every_parameter_is_documented() => Assert.All(Cmdlets(), cmdlet =>
     {
         Dictionary<string, object> documented =

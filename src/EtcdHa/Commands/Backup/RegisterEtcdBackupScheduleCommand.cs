@@ -8,7 +8,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Schedules automatic backups of a running cluster, with a systemd timer on each host.</summary>
+/// <summary>Schedules automatic backups with a systemd timer on each host.</summary>
 /// <remarks>
 /// <para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That
 /// host then writes the time of the backup to the etcd key /etcdha/last-backup. The other hosts take a backup only if the current leader

@@ -10,7 +10,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lists the certificates of a cluster, when they expire, and any problems with them.</summary>
+/// <summary>Lists a cluster's certificates with their expiry dates and problems.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one row for each copy of each certificate. The rows of a cluster are sorted by expiration date. It checks the
 /// certificates in the staging folder and on the etcd hosts, and those that the API servers use to connect to etcd. On an etcd host, the

@@ -5,7 +5,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Validates your own certificate authority (CA) and imports it into the staging folder.</summary>
+/// <summary>Validates and imports your own certificate authority (CA).</summary>
 /// <remarks>
 /// <para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private
 /// key must match the certificate. kubeadm does not check these requirements.</para>

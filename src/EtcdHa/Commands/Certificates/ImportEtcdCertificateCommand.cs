@@ -8,7 +8,7 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Validates certificates from an external CA, and imports them into the staging folder.</summary>
+/// <summary>Validates and imports certificates that an external CA has signed.</summary>
 /// <remarks>
 /// <para>Before you run this cmdlet, create certificate signing requests with New-EtcdCertificateRequest and have your CA sign them. Also
 /// import the CA certificate with Import-EtcdCertificateAuthority. The files with the signed certificates must be in PEM format. A file can

@@ -3,7 +3,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Creates the etcd certificate authority (CA) in the staging folder, as kubeadm does.</summary>
+/// <summary>Creates the etcd certificate authority (CA), as kubeadm does. The CA is saved in the staging folder.</summary>
 /// <remarks>
 /// <para>The cmdlet writes pki/etcd/ca.crt and pki/etcd/ca.key. The topology specifies the CA's key algorithm and validity period. If the
 /// staging folder already has a valid CA, that CA is kept. If the existing CA is invalid, the cmdlet reports an error. It does not replace

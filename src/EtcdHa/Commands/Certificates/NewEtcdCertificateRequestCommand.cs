@@ -4,7 +4,7 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Creates private keys and certificate signing requests (CSRs) for an external CA to sign.</summary>
+/// <summary>Creates keys and certificate signing requests (CSRs) for an external CA.</summary>
 /// <remarks>
 /// <para>Each member needs four certificates. For each certificate, the cmdlet writes a .csr file (PKCS#10) to the member's subfolder of
 /// the staging folder. Each request has the subject, SANs and key usages that kubeadm would use. The private keys stay in the staging

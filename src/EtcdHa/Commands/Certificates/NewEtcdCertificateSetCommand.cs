@@ -5,7 +5,7 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Creates the four certificates of each member in the staging folder, as kubeadm does.</summary>
+/// <summary>Creates the four certificates of each member, as kubeadm does. The certificates are saved in the staging folder.</summary>
 /// <remarks>
 /// <para>The certificates are etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client. The CA in the staging folder signs
 /// them. If the folder has no CA and no certificates, the cmdlet creates a CA first. Keys are generated in parallel.</para>

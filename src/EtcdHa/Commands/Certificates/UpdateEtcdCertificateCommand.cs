@@ -7,7 +7,7 @@ using EtcdHa.Core.Features.Certificates;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Renews expiring or expired certificates, one member at a time, without a restart.</summary>
+/// <summary>Renews expiring or expired certificates without a restart. The cmdlet processes one member at a time.</summary>
 /// <remarks>
 /// <para>For each member, the cmdlet creates new keys and certificates in the staging folder. It then copies all of these files to the
 /// member's host in one step. etcd needs no restart, because it reloads the files for each new connection.</para>

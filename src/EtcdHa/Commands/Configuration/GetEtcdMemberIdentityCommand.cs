@@ -6,9 +6,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>
-/// Computes a cluster's member IDs, cluster ID, member URLs and etcd image name from its topology. The cluster does not have to exist yet.
-/// </summary>
+/// <summary>Computes a cluster's IDs, member URLs and etcd image from its topology. The cluster does not have to exist yet.</summary>
 /// <remarks>
 /// <para>etcd derives each member ID from the member's peer URLs and the initial-cluster-token. It derives the cluster ID from the member
 /// IDs. You can compare the computed IDs with the IDs that etcdctl, the etcd logs and Test-EtcdClusterHealth show.</para>

@@ -4,7 +4,7 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Creates a member definition with a name, an address and SSH settings, for use in a topology.</summary>
+/// <summary>Defines a member for a topology: its name, address and SSH settings.</summary>
 /// <remarks>
 /// <para>The cmdlet validates the member against the rules of kubeadm and etcd. It does not connect to the member's host. To create a
 /// topology, pipe the member definitions to New-EtcdTopology.</para>

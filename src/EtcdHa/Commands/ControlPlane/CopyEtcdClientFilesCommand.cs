@@ -8,7 +8,9 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Copies the etcd CA and the API server's client certificate and key to control plane hosts.</summary>
+/// <summary>
+/// Copies the etcd client files to control plane hosts. These are the CA certificate, and the API server's client certificate and key.
+/// </summary>
 /// <remarks>
 /// <para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The
 /// destination is /etc/kubernetes/pki, unless you specify -CertificatesDirectory. The files are owned by root. The CA key is never copied.

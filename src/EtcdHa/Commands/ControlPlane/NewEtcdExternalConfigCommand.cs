@@ -8,7 +8,7 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Creates the etcd.external section of the kubeadm configuration for a control plane.</summary>
+/// <summary>Creates the etcd.external section of a control plane's kubeadm file.</summary>
 /// <remarks>
 /// <para>The cmdlet generates a kubeadm configuration document that contains the client URL of every member. The document also contains the
 /// paths of three files on the control plane host: the etcd CA certificate, the API server's client certificate, and that certificate's

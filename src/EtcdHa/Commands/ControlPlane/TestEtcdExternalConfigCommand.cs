@@ -11,7 +11,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Checks whether the etcd endpoints of the control plane match the members in the topology.</summary>
+/// <summary>Checks whether the control plane's etcd endpoints match the topology.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one row for each etcd endpoint in an API server's manifest or in the kubeadm configuration. It also returns one
 /// row for each member that is missing from those endpoints. The State of a row is Ok, Missing, NotMember, WrongPort or NotHttps. NotMember

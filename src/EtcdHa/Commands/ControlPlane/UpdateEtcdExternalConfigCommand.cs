@@ -7,7 +7,7 @@ using EtcdHa.Core.Features.ControlPlane;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Updates the etcd endpoints of the API servers after a member was added, removed or moved.</summary>
+/// <summary>Updates the etcd endpoints of the API servers. Run this cmdlet after a member was added, removed or moved.</summary>
 /// <remarks>
 /// <para>The cmdlet works on the control plane hosts that the topology lists. Copy-EtcdClientFiles adds hosts to that list. The hosts are
 /// updated one at a time, starting with the hosts whose API server is not ready.</para>

@@ -4,7 +4,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Gets the history of the commands that changed the hosts, including unfinished ones.</summary>
+/// <summary>Gets the history of the commands that changed the hosts. The history includes unfinished commands.</summary>
 /// <remarks>
 /// <para>One execution of a command is called a run. A run that changes a host locks that host, and records its steps in the host's
 /// journal. The journal is in /var/lib/etcdha, and only root can read it. The journal keeps the newest 20 runs. From any workstation, you

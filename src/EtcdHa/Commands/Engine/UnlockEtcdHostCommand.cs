@@ -5,7 +5,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Breaks an EtcdHa command's lock on a host, so that another command can change the host.</summary>
+/// <summary>Breaks an EtcdHa command's lock on a host. Another command can then change the host.</summary>
 /// <remarks>
 /// <para>You rarely need this cmdlet. If the command that holds the lock loses its workstation or its SSH connection, the lock expires by
 /// itself after 40 seconds. Use this cmdlet if the command is still connected but hangs. If the hung command resumes after you break its

@@ -5,7 +5,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Detects configuration drift by comparing the hosts and the running cluster with the topology.</summary>
+/// <summary>Detects drift by comparing the hosts and the cluster with the topology.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one row for each difference. If there are no differences, it returns nothing. The cmdlet changes
 /// nothing.</para>

@@ -3,7 +3,7 @@ using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Previews every change that an installation would make on the workstation and on the hosts.</summary>
+/// <summary>Previews an installation's changes on the workstation and on the hosts.</summary>
 /// <remarks>
 /// <para>The cmdlet changes nothing. It inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares
 /// each host with the state that the following cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet,

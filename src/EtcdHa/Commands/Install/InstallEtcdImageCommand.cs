@@ -6,7 +6,7 @@ using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Pulls the etcd image and the sandbox (pause) image on every host before the kubelet needs them.</summary>
+/// <summary>Pulls the etcd image and the sandbox (pause) image on every host. The kubelet then does not have to pull them.</summary>
 /// <remarks>
 /// <para>The cmdlet pulls the etcd image that the static pod manifest specifies. The tool that pulls the image depends on the container
 /// runtime. For containerd, the cmdlet uses crictl, or ctr with the namespace k8s.io if crictl is missing. For CRI-O, it uses crictl, or

@@ -7,7 +7,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Installs the etcd static pod manifest on every host so that the kubelet starts etcd.</summary>
+/// <summary>Installs the static pod manifest on every host, which starts etcd.</summary>
 /// <remarks>
 /// <para>The manifest is identical to the output of "kubeadm init phase etcd local". With -Generator Kubeadm, kubeadm on the host generates
 /// the manifest. The kubelet runs every file in its manifest folder, so the manifest is first written outside that folder and then moved

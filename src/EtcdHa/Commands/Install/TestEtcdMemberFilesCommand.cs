@@ -7,7 +7,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Verifies the kubeadm configuration, certificates and keys that each member needs on its host.</summary>
+/// <summary>Verifies the kubeadm configuration, certificates and keys on each host.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct permissions. Each
 /// certificate must chain to the etcd CA certificate on the host, and must be currently valid. It must also have the correct names and key

@@ -4,7 +4,7 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Compares disk latency, network latency and other metrics with etcd's recommended limits.</summary>
+/// <summary>Compares disk and network latency and other metrics with etcd's limits.</summary>
 /// <remarks>
 /// <para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address
 /// (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</para>

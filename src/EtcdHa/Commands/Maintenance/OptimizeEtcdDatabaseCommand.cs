@@ -6,7 +6,7 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Defragments (defrag) the members' databases to reclaim disk space, one member at a time.</summary>
+/// <summary>Defragments (defrag) the members' databases to reclaim disk space. The cmdlet processes one member at a time.</summary>
 /// <remarks>
 /// <para>When data is deleted, etcd keeps the freed space inside its database file for reuse. Defragmentation returns that space to the
 /// file system. A member does not respond while it is being defragmented, so the cmdlet defragments a member only while all other members

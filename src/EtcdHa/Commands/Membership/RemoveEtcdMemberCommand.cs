@@ -6,7 +6,7 @@ using EtcdHa.Core.Features.Membership;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Removes a member from a running cluster permanently and uninstalls it from its host.</summary>
+/// <summary>Removes a member from a running cluster permanently. The cmdlet also uninstalls the member from its host.</summary>
 /// <remarks>
 /// <para>The cluster size decreases by one. If the member is the leader, the leadership is first transferred to another member. The cmdlet
 /// refuses the removal if too few healthy members would remain. While etcd has a Corrupt alarm, the cmdlet also refuses to remove a healthy

@@ -7,7 +7,7 @@ using EtcdHa.Core.Features.Migration;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Migrates stacked or systemd-managed etcd to new hosts while Kubernetes keeps running.</summary>
+/// <summary>Migrates stacked or systemd-managed etcd to new hosts. Kubernetes keeps running.</summary>
 /// <remarks>
 /// <para>Import the cluster with Import-EtcdCluster -IncludeCaKey first. The cmdlet takes a snapshot, and adds the new members one at a
 /// time as learners, with certificates from the existing CA. It then points the API servers at the new members one at a time, and updates

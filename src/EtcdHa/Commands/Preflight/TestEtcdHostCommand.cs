@@ -7,7 +7,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Runs preflight checks on every host and tests the network connections between the hosts.</summary>
+/// <summary>Runs preflight checks on every host and on the network between them.</summary>
 /// <remarks>
 /// <para>The output lists the problems first. After the problems, one row per host shows how many checks passed. With -Detailed, the cmdlet
 /// returns a row for every check. If a host is unreachable, one row explains why, and the other hosts are still checked.</para>

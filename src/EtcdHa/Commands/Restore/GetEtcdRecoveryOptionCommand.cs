@@ -6,9 +6,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>
-/// Lists the disaster recovery options for a cluster that has lost members or its quorum. Shows which data each option would lose.
-/// </summary>
+/// <summary>Lists the disaster recovery options after a loss of members or quorum. Shows which data each option would lose.</summary>
 /// <remarks>
 /// <para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no
 /// data. The remaining options restore the cluster, either from a member's data directory or from a snapshot in -BackupPath.</para>

@@ -5,7 +5,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Exports cluster status as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</summary>
+/// <summary>Exports cluster status for Prometheus or Nagios, or as JSON or HTML.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is
 /// replaced atomically, but an HTML report only with -Force.</para>

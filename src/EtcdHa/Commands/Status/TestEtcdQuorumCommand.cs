@@ -3,7 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Checks whether you can restart, stop, add or remove members without losing the quorum.</summary>
+/// <summary>Checks whether an action on members, such as a restart, keeps the quorum.</summary>
 /// <remarks>
 /// <para>Every cmdlet that stops or restarts a member runs this same check first. Test-EtcdQuorum only runs the check and changes nothing.
 /// Members that could not be queried do not count toward the quorum.</para>

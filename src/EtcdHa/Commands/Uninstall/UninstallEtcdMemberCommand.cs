@@ -6,7 +6,7 @@ using EtcdHa.Core.Features.Uninstall;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Uninstalls members from their hosts without deleting their data or changing etcd's member list.</summary>
+/// <summary>Uninstalls members from their hosts without deleting their data. etcd's member list is not changed.</summary>
 /// <remarks>
 /// <para>The cmdlet moves the etcd manifest out of the static pod folder and waits for etcd to exit. It then renames the member's files by
 /// adding a UTC time stamp. These files are the kubelet's drop-in and configuration file, the etcd certificates, kubeadmcfg.yaml and the
