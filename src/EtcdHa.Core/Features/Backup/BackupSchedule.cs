@@ -135,8 +135,8 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Adds the hosts' schedule to a topology that has none, because older topologies did not record it. A host that does not answer is
-    /// skipped. The topology is unchanged if no host has a schedule.
+    /// Adds the hosts' schedule to a topology that has none, for example because another operator registered the schedule. A host that does
+    /// not answer is skipped. The topology is unchanged if no host has a schedule.
     /// </summary>
     public async Task<EtcdTopology> AdoptAsync(EtcdTopology current, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {

@@ -78,12 +78,11 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         return BackupScheduleRules.IsValid(schedule) ? schedule : null;
     }
 
-    // The script of an older module version has no line with settings. Such a script uses the defaults.
     private static EtcdBackupScheduleSettings? Parse(string? json)
     {
         try
         {
-            return string.IsNullOrEmpty(json) ? new() : JsonSerializer.Deserialize<EtcdBackupScheduleSettings>(json);
+            return string.IsNullOrEmpty(json) ? null : JsonSerializer.Deserialize<EtcdBackupScheduleSettings>(json);
         }
         catch (JsonException)
         {

@@ -41,7 +41,7 @@ public sealed class BackupTimerTests
                 .Where(row => row.Kind == EtcdDifferenceKind.BackupSchedule).Select(row => row.Target);
     }
 
-    // The topology of a cluster that an older module version scheduled has no schedule. Only the hosts have it.
+    // If another operator registered the schedule, only the hosts have it.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

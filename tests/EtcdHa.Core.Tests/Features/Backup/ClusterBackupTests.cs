@@ -237,7 +237,7 @@ public sealed class ClusterBackupTests : IDisposable
 
         Assert.Empty(Outdated());
 
-        // Backups that were encrypted by an older version of the module have no recorded hash.
+        // Backups that were encrypted without EtcdHa have no recorded hash.
         foreach (string record in Directory.GetFiles(_files.Path, "backup.json", SearchOption.AllDirectories))
         {
             File.WriteAllText(record, File.ReadAllText(record).Replace("encryptedSha256", "unknown", StringComparison.Ordinal));
