@@ -627,7 +627,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CopyCommand</maml:name>
+          <maml:name>CopyScript</maml:name>
           <maml:description>
             <maml:para>A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.</maml:para>
           </maml:description>
@@ -802,7 +802,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CopyCommand</maml:name>
+          <maml:name>CopyScript</maml:name>
           <maml:description>
             <maml:para>A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.</maml:para>
           </maml:description>
@@ -971,7 +971,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CopyCommand</maml:name>
+        <maml:name>CopyScript</maml:name>
         <maml:description>
           <maml:para>A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.</maml:para>
         </maml:description>
@@ -1148,7 +1148,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Encrypt a backup and copy it to another host ----------</maml:title>
-        <dev:code>$topology | Backup-EtcdCluster -Path ./backups -CopyCommand { scp (Protect-EtcdSnapshot $args[0] -CertificatePath ./safe.crt) safe:/backups/ }</dev:code>
+        <dev:code>$topology | Backup-EtcdCluster -Path ./backups -CopyScript { scp (Protect-EtcdSnapshot $args[0] -CertificatePath ./safe.crt) safe:/backups/ }</dev:code>
         <dev:remarks>
           <maml:para>If the copy fails, the cmdlet reports an error and keeps the local backup. This example copies only the snapshot, not the NAME.cluster folder.</maml:para>
           <maml:para></maml:para>
@@ -1225,9 +1225,93 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Recover</maml:name>
+          <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -1235,7 +1319,33 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Clear-EtcdAlarm</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AcceptDataLoss</maml:name>
           <maml:description>
             <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.</maml:para>
@@ -1258,6 +1368,138 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Clear-EtcdAlarm</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Recover</maml:name>
+          <maml:description>
+            <maml:para>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepRevision</maml:name>
@@ -1415,7 +1657,7 @@
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Recover</maml:name>
         <maml:description>
           <maml:para>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</maml:para>
@@ -1427,7 +1669,7 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AcceptDataLoss</maml:name>
         <maml:description>
           <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.</maml:para>
@@ -1657,7 +1899,7 @@
       <command:verb>Compare</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Detects configuration drift by comparing the hosts and the running cluster with the topology.</maml:para>
+        <maml:para>Detects drift by comparing the hosts and the cluster with the topology.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -2724,7 +2966,7 @@
       <command:verb>Copy</command:verb>
       <command:noun>EtcdClientFiles</command:noun>
       <maml:description>
-        <maml:para>Copies the etcd CA and the API server's client certificate and key to control plane hosts.</maml:para>
+        <maml:para>Copies the etcd client files to control plane hosts. These are the CA certificate, and the API server's client certificate and key.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -3748,7 +3990,7 @@
       <command:verb>Export</command:verb>
       <command:noun>EtcdStatus</command:noun>
       <maml:description>
-        <maml:para>Exports cluster status as JSON, Prometheus metrics, Nagios plugin output, or an HTML report.</maml:para>
+        <maml:para>Exports cluster status for Prometheus or Nagios, or as JSON or HTML.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -3794,7 +4036,62 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="LiteralPath">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Export-EtcdStatus</maml:name>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
+          <maml:name>InputObject</maml:name>
+          <maml:description>
+            <maml:para>The results of Get-EtcdCluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdClusterStatus[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdClusterStatus[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Format</maml:name>
+          <maml:description>
+            <maml:para>The output format: Json, Prometheus, Nagios or Html.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Json</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Prometheus</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Nagios</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Html</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdStatusFormat</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdStatusFormat</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
             <maml:para>The path of the file to write. Wildcards are not expanded. By default, the text is written to the pipeline.</maml:para>
@@ -3804,7 +4101,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>none</dev:defaultValue>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
@@ -3877,7 +4174,7 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="LiteralPath">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="LiteralPath">
         <maml:name>Path</maml:name>
         <maml:description>
           <maml:para>The path of the file to write. Wildcards are not expanded. By default, the text is written to the pipeline.</maml:para>
@@ -3887,7 +4184,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
@@ -4823,7 +5120,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdCertificate</command:noun>
       <maml:description>
-        <maml:para>Lists the certificates of a cluster, when they expire, and any problems with them.</maml:para>
+        <maml:para>Lists a cluster's certificates with their expiry dates and problems.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -4831,7 +5128,7 @@
       <maml:para>The cmdlet also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these ports, the cmdlet connects through SSH.</maml:para>
       <maml:para>The cmdlet looks for API servers on the control plane hosts that the topology lists. If the topology lists no control plane host, the cmdlet warns that the client certificate of the API servers was not checked.</maml:para>
       <maml:para>The cmdlet needs no quorum and no client certificate, so it works even if all certificates have expired. Private keys stay on the hosts; a host reports only whether a key matches its certificate.</maml:para>
-      <maml:para>If a host cannot be inspected, the cmdlet reports an error. If a member does not respond on its ports, the cmdlet returns a row that says so. In both cases, the cmdlet waits no longer than -Timeout, and still returns the other certificates.</maml:para>
+      <maml:para>If a host cannot be inspected, the cmdlet reports an error. If a member does not respond on its ports, the cmdlet returns a row that says so. In both cases, the cmdlet waits no longer than -ResponseTimeout, and still returns the other certificates.</maml:para>
       <maml:para>The Findings property of each row lists the certificate's problems, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedMismatch. The State property shows the most severe problem. ServedMismatch means that the certificate file was renewed, but the running process still presents a different certificate.</maml:para>
       <maml:para>etcd checks certificates only when a connection is opened. A cluster with expired certificates can therefore stay healthy until its members reconnect.</maml:para>
       <maml:para>See about_EtcdHa_RenewExpiredCertificates.</maml:para>
@@ -4864,7 +5161,7 @@
           <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Timeout</maml:name>
+          <maml:name>ResponseTimeout</maml:name>
           <maml:description>
             <maml:para>How long to wait for a host and its member to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
@@ -5010,7 +5307,7 @@
           <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Timeout</maml:name>
+          <maml:name>ResponseTimeout</maml:name>
           <maml:description>
             <maml:para>How long to wait for a host and its member to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
@@ -5157,7 +5454,7 @@
         <dev:defaultValue>all; Expiring within 30d</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Timeout</maml:name>
+        <maml:name>ResponseTimeout</maml:name>
         <maml:description>
           <maml:para>How long to wait for a host and its member to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
@@ -5928,7 +6225,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExternalEtcd</maml:name>
           <maml:description>
-            <maml:para>With -All, omits the etcd image, as kubeadm does for a control plane with external etcd.</maml:para>
+            <maml:para>Returns all images except the etcd image, as kubeadm does for a control plane with external etcd. This parameter implies -All.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -5977,7 +6274,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExternalEtcd</maml:name>
           <maml:description>
-            <maml:para>With -All, omits the etcd image, as kubeadm does for a control plane with external etcd.</maml:para>
+            <maml:para>Returns all images except the etcd image, as kubeadm does for a control plane with external etcd. This parameter implies -All.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6026,7 +6323,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExternalEtcd</maml:name>
           <maml:description>
-            <maml:para>With -All, omits the etcd image, as kubeadm does for a control plane with external etcd.</maml:para>
+            <maml:para>Returns all images except the etcd image, as kubeadm does for a control plane with external etcd. This parameter implies -All.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6100,7 +6397,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ExternalEtcd</maml:name>
         <maml:description>
-          <maml:para>With -All, omits the etcd image, as kubeadm does for a control plane with external etcd.</maml:para>
+          <maml:para>Returns all images except the etcd image, as kubeadm does for a control plane with external etcd. This parameter implies -All.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -6512,7 +6809,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdMemberIdentity</command:noun>
       <maml:description>
-        <maml:para>Computes a cluster's member IDs, cluster ID, member URLs and etcd image name from its topology. The cluster does not have to exist yet.</maml:para>
+        <maml:para>Computes a cluster's IDs, member URLs and etcd image from its topology. The cluster does not have to exist yet.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -6706,7 +7003,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdPlan</command:noun>
       <maml:description>
-        <maml:para>Previews every change that an installation would make on the workstation and on the hosts.</maml:para>
+        <maml:para>Previews an installation's changes on the workstation and on the hosts.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -7049,7 +7346,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdRecoveryOption</command:noun>
       <maml:description>
-        <maml:para>Lists the disaster recovery options for a cluster that has lost members or its quorum. Shows which data each option would lose.</maml:para>
+        <maml:para>Lists the disaster recovery options after a loss of members or quorum. Shows which data each option would lose.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -7362,7 +7659,7 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdRunJournal</command:noun>
       <maml:description>
-        <maml:para>Gets the history of the commands that changed the hosts, including unfinished ones.</maml:para>
+        <maml:para>Gets the history of the commands that changed the hosts. The history includes unfinished commands.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -7893,7 +8190,7 @@
       <command:verb>Import</command:verb>
       <command:noun>EtcdCertificate</command:noun>
       <maml:description>
-        <maml:para>Validates certificates from an external CA, and imports them into the staging folder.</maml:para>
+        <maml:para>Validates and imports certificates that an external CA has signed.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -8343,7 +8640,7 @@
       <command:verb>Import</command:verb>
       <command:noun>EtcdCertificateAuthority</command:noun>
       <maml:description>
-        <maml:para>Validates your own certificate authority (CA) and imports it into the staging folder.</maml:para>
+        <maml:para>Validates and imports your own certificate authority (CA).</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -8615,29 +8912,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Refresh</maml:name>
-          <maml:description>
-            <maml:para>Reads the cluster's current state from the hosts, and updates the topology file and the existing staging folder to match.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>With -Refresh, the UID or ID of the cluster to read from, if it has another UID than the topology or cannot be identified. The topology then describes that cluster, and every later command works on it. The error that refuses the refresh shows the value.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
             <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
@@ -8652,7 +8926,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts. Ignored with -Refresh.</maml:para>
+            <maml:para>The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -8784,7 +9058,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts. Ignored with -Refresh.</maml:para>
+            <maml:para>The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -8804,6 +9078,149 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>IncludeCaKey</maml:name>
+          <maml:description>
+            <maml:para>Also copies the CA's private key from the host that has it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to inspect in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Import-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The cluster's topology, or the path of its topology file. The cmdlet uses the topology's SSH settings to reach the hosts. Use this parameter to re-create a missing staging folder, or together with -Refresh to update an outdated staging folder.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Refresh</maml:name>
+          <maml:description>
+            <maml:para>Reads the cluster's current state from the hosts, and updates the topology file and the existing staging folder to match.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>With -Refresh, the UID or ID of the cluster to read from, if it has another UID than the topology or cannot be identified. The topology then describes that cluster, and every later command works on it. The error that refuses the refresh shows the value.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>IncludeCaKey</maml:name>
@@ -8925,7 +9342,7 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Refresh</maml:name>
         <maml:description>
           <maml:para>Reads the cluster's current state from the hosts, and updates the topology file and the existing staging folder to match.</maml:para>
@@ -8964,7 +9381,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts. Ignored with -Refresh.</maml:para>
+          <maml:para>The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -9989,7 +10406,7 @@
       <command:verb>Install</command:verb>
       <command:noun>EtcdImage</command:noun>
       <maml:description>
-        <maml:para>Pulls the etcd image and the sandbox (pause) image on every host before the kubelet needs them.</maml:para>
+        <maml:para>Pulls the etcd image and the sandbox (pause) image on every host. The kubelet then does not have to pull them.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -10015,7 +10432,7 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Timeout</maml:name>
+          <maml:name>PullTimeout</maml:name>
           <maml:description>
             <maml:para>How long to wait for a host to pull the image. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
@@ -10160,7 +10577,7 @@
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Timeout</maml:name>
+        <maml:name>PullTimeout</maml:name>
         <maml:description>
           <maml:para>How long to wait for a host to pull the image. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
@@ -10337,7 +10754,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Pull over a slow connection ----------</maml:title>
-        <dev:code>$topology | Install-EtcdImage -Member infra1 -Timeout 1200</dev:code>
+        <dev:code>$topology | Install-EtcdImage -Member infra1 -PullTimeout 1200</dev:code>
         <dev:remarks>
           <maml:para>Allows 20 minutes for the pull on one host.</maml:para>
           <maml:para></maml:para>
@@ -10816,7 +11233,7 @@
       <command:verb>Install</command:verb>
       <command:noun>EtcdStaticPod</command:noun>
       <maml:description>
-        <maml:para>Installs the etcd static pod manifest on every host so that the kubelet starts etcd.</maml:para>
+        <maml:para>Installs the static pod manifest on every host, which starts etcd.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -11307,14 +11724,14 @@
       <command:verb>Measure</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Compares disk latency, network latency and other metrics with etcd's recommended limits.</maml:para>
+        <maml:para>Compares disk and network latency and other metrics with etcd's limits.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
       <maml:para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</maml:para>
       <maml:para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. The limit for syncing a log entry (WalFsync) is 10 ms. The limit for committing a database batch (BackendCommit) is 25 ms. A slower disk causes leader changes. If a member exceeds these limits, give etcd a faster, dedicated disk.</maml:para>
       <maml:para>The remaining limits come from etcd's Prometheus alert rules (contrib/mixin). The limit for a round trip to another member (PeerRoundTrip) is 150 ms. In 15 minutes, at most 4 leader changes and 5 failed writes are acceptable. The limit for the database size (DatabaseSize) is 95% of the database quota. To shrink the database, see Optimize-EtcdDatabase. Pending writes and slow requests have no limit, but their counts should not grow over time.</maml:para>
-      <maml:para>By default, events such as leader changes are counted from the time when etcd started, and are shown as an average per 15 minutes. To measure the current performance instead, specify a measuring period with -Interval.</maml:para>
+      <maml:para>By default, events such as leader changes are counted from the time when etcd started, and are shown as an average per 15 minutes. To measure the current performance instead, specify a measuring period with -Duration.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -11333,7 +11750,7 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Interval</maml:name>
+          <maml:name>Duration</maml:name>
           <maml:description>
             <maml:para>How long to measure etcd's performance. Specify a duration such as 90s or 5m, or a number of seconds. By default, the reported metrics cover the whole time since etcd started.</maml:para>
           </maml:description>
@@ -11444,7 +11861,7 @@
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Interval</maml:name>
+        <maml:name>Duration</maml:name>
         <maml:description>
           <maml:para>How long to measure etcd's performance. Specify a duration such as 90s or 5m, or a number of seconds. By default, the reported metrics cover the whole time since etcd started.</maml:para>
         </maml:description>
@@ -11585,7 +12002,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Measure the current disk latency ----------</maml:title>
-        <dev:code>$topology | Measure-EtcdCluster -Interval 10 | Where-Object Metric -eq WalFsync</dev:code>
+        <dev:code>$topology | Measure-EtcdCluster -Duration 10 | Where-Object Metric -eq WalFsync</dev:code>
         <dev:remarks>
           <maml:para>Measures for ten seconds and returns one row for each member.</maml:para>
           <maml:para></maml:para>
@@ -11625,7 +12042,7 @@
       <command:verb>Move</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Migrates stacked or systemd-managed etcd to new hosts while Kubernetes keeps running.</maml:para>
+        <maml:para>Migrates stacked or systemd-managed etcd to new hosts. Kubernetes keeps running.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -12554,7 +12971,7 @@
       <command:verb>New</command:verb>
       <command:noun>EtcdCertificateAuthority</command:noun>
       <maml:description>
-        <maml:para>Creates the etcd certificate authority (CA) in the staging folder, as kubeadm does.</maml:para>
+        <maml:para>Creates the etcd certificate authority (CA), as kubeadm does. The CA is saved in the staging folder.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -12728,7 +13145,7 @@
       <command:verb>New</command:verb>
       <command:noun>EtcdCertificateRequest</command:noun>
       <maml:description>
-        <maml:para>Creates private keys and certificate signing requests (CSRs) for an external CA to sign.</maml:para>
+        <maml:para>Creates keys and certificate signing requests (CSRs) for an external CA.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -12957,7 +13374,7 @@
       <command:verb>New</command:verb>
       <command:noun>EtcdCertificateSet</command:noun>
       <maml:description>
-        <maml:para>Creates the four certificates of each member in the staging folder, as kubeadm does.</maml:para>
+        <maml:para>Creates the four certificates of each member, as kubeadm does. The certificates are saved in the staging folder.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -13199,7 +13616,7 @@
       <command:verb>New</command:verb>
       <command:noun>EtcdExternalConfig</command:noun>
       <maml:description>
-        <maml:para>Creates the etcd.external section of the kubeadm configuration for a control plane.</maml:para>
+        <maml:para>Creates the etcd.external section of a control plane's kubeadm file.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -14017,7 +14434,7 @@
       <command:verb>New</command:verb>
       <command:noun>EtcdMember</command:noun>
       <maml:description>
-        <maml:para>Creates a member definition with a name, an address and SSH settings, for use in a topology.</maml:para>
+        <maml:para>Defines a member for a topology: its name, address and SSH settings.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -16756,7 +17173,7 @@
       <command:verb>Optimize</command:verb>
       <command:noun>EtcdDatabase</command:noun>
       <maml:description>
-        <maml:para>Defragments (defrag) the members' databases to reclaim disk space, one member at a time.</maml:para>
+        <maml:para>Defragments (defrag) the members' databases to reclaim disk space. The cmdlet processes one member at a time.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -17435,7 +17852,7 @@
       <command:verb>Register</command:verb>
       <command:noun>EtcdBackupSchedule</command:noun>
       <maml:description>
-        <maml:para>Schedules automatic backups of a running cluster, with a systemd timer on each host.</maml:para>
+        <maml:para>Schedules automatic backups with a systemd timer on each host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -18307,7 +18724,7 @@
       <command:verb>Remove</command:verb>
       <command:noun>EtcdMember</command:noun>
       <maml:description>
-        <maml:para>Removes a member from a running cluster permanently and uninstalls it from its host.</maml:para>
+        <maml:para>Removes a member from a running cluster permanently. The cmdlet also uninstalls the member from its host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -18336,7 +18753,163 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The name of the member to remove. Wildcards are allowed, but must match one member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Removes the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back afterwards.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the cluster to reach a state in which the member can be removed safely. After the removal, the cmdlet waits up to the same time for the cluster to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Remove-EtcdMember</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>MemberId</maml:name>
           <maml:description>
             <maml:para>The hexadecimal ID of a member that is not in the topology.</maml:para>
@@ -18443,18 +19016,6 @@
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -18504,7 +19065,7 @@
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>MemberId</maml:name>
         <maml:description>
           <maml:para>The hexadecimal ID of a member that is not in the topology.</maml:para>
@@ -18515,6 +19076,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The name of the member to remove. Wildcards are allowed, but must match one member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>FinishUpgrade</maml:name>
@@ -18611,18 +19184,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -24313,7 +24874,7 @@
       <maml:para>To see the same columns as in 'etcdctl endpoint status', pipe the rows to Format-Table -View Status. That view shows the IDs, the Raft term and index, and the database size.</maml:para>
       <maml:para>The cmdlet works with every etcd 3 version. For etcd 3.6, each row also shows the database quota and the storage version. If an etcd version does not support alarms, the row shows no alarms.</maml:para>
       <maml:para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</maml:para>
-      <maml:para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login counts toward -CommandTimeout. With -Wait, an SSH login that exceeds -CommandTimeout is not aborted. The next health check attempt continues to wait for the same login.</maml:para>
+      <maml:para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login counts toward -ResponseTimeout. With -Wait, an SSH login that exceeds -ResponseTimeout is not aborted. The next health check attempt continues to wait for the same login.</maml:para>
       <maml:para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an older cluster, or that members were removed after the cluster was created.</maml:para>
       <maml:para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over from an older, larger cluster cannot elect a leader, so its row shows neither ID.</maml:para>
       <maml:para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader. The Role column shows how far the learner has caught up.</maml:para>
@@ -24362,7 +24923,7 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CommandTimeout</maml:name>
+          <maml:name>ResponseTimeout</maml:name>
           <maml:description>
             <maml:para>How long to wait for one endpoint to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
@@ -24558,7 +25119,7 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CommandTimeout</maml:name>
+          <maml:name>ResponseTimeout</maml:name>
           <maml:description>
             <maml:para>How long to wait for one endpoint to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
@@ -24756,7 +25317,7 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CommandTimeout</maml:name>
+        <maml:name>ResponseTimeout</maml:name>
         <maml:description>
           <maml:para>How long to wait for one endpoint to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
@@ -25010,7 +25571,7 @@
       <command:verb>Test</command:verb>
       <command:noun>EtcdExternalConfig</command:noun>
       <maml:description>
-        <maml:para>Checks whether the etcd endpoints of the control plane match the members in the topology.</maml:para>
+        <maml:para>Checks whether the control plane's etcd endpoints match the topology.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -25413,18 +25974,6 @@
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
-      </command:parameter>
     </command:parameters>
     <command:inputTypes>
       <command:inputType>
@@ -25504,7 +26053,7 @@
       <command:verb>Test</command:verb>
       <command:noun>EtcdHost</command:noun>
       <maml:description>
-        <maml:para>Runs preflight checks on every host and tests the network connections between the hosts.</maml:para>
+        <maml:para>Runs preflight checks on every host and on the network between them.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -26084,7 +26633,7 @@
       <command:verb>Test</command:verb>
       <command:noun>EtcdMemberFiles</command:noun>
       <maml:description>
-        <maml:para>Verifies the kubeadm configuration, certificates and keys that each member needs on its host.</maml:para>
+        <maml:para>Verifies the kubeadm configuration, certificates and keys on each host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -26543,7 +27092,7 @@
       <command:verb>Test</command:verb>
       <command:noun>EtcdQuorum</command:noun>
       <maml:description>
-        <maml:para>Checks whether you can restart, stop, add or remove members without losing the quorum.</maml:para>
+        <maml:para>Checks whether an action on members, such as a restart, keeps the quorum.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -26570,7 +27119,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Action</maml:name>
           <maml:description>
-            <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
+            <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member, so its result does not depend on -Member.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Restart</command:parameterValue>
@@ -26700,7 +27249,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Action</maml:name>
           <maml:description>
-            <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
+            <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member, so its result does not depend on -Member.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Restart</command:parameterValue>
@@ -26831,7 +27380,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Action</maml:name>
         <maml:description>
-          <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
+          <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member, so its result does not depend on -Member.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdQuorumAction</command:parameterValue>
         <dev:type>
@@ -27043,6 +27592,148 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Boot</maml:name>
+          <maml:description>
+            <maml:para>Also starts a temporary etcd from the snapshot on a member's host. Requires -Topology.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BootMember</maml:name>
+          <maml:description>
+            <maml:para>The member on whose host the temporary etcd starts. This parameter implies -Boot. The default is a healthy follower.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>a healthy follower</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Quiet</maml:name>
+          <maml:description>
+            <maml:para>Makes the cmdlet return one Boolean for all snapshots, instead of one result object per snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With -Boot, the value is $true only if the temporary etcd that is started from each snapshot also returns that snapshot's data.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Test-EtcdSnapshot</maml:name>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
+          <maml:name>LiteralPath</maml:name>
+          <maml:description>
+            <maml:para>The paths of the snapshot files. Wildcards are not expanded.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Boot</maml:name>
+          <maml:description>
+            <maml:para>Also starts a temporary etcd from the snapshot on a member's host. Requires -Topology.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BootMember</maml:name>
+          <maml:description>
+            <maml:para>The member on whose host the temporary etcd starts. This parameter implies -Boot. The default is a healthy follower.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>a healthy follower</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Quiet</maml:name>
+          <maml:description>
+            <maml:para>Makes the cmdlet return one Boolean for all snapshots, instead of one result object per snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With -Boot, the value is $true only if the temporary etcd that is started from each snapshot also returns that snapshot's data.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Test-EtcdSnapshot</maml:name>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
+          <maml:name>LiteralPath</maml:name>
+          <maml:description>
+            <maml:para>The paths of the snapshot files. Wildcards are not expanded.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology of the running cluster to compare the snapshots with.</maml:para>
@@ -27066,9 +27757,9 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Member</maml:name>
+          <maml:name>BootMember</maml:name>
           <maml:description>
-            <maml:para>The member on whose host -Boot starts the temporary etcd. The default is a healthy follower.</maml:para>
+            <maml:para>The member on whose host the temporary etcd starts. This parameter implies -Boot. The default is a healthy follower.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27137,10 +27828,10 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdSnapshot</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
-          <maml:name>LiteralPath</maml:name>
+        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The paths of the snapshot files. Wildcards are not expanded.</maml:para>
+            <maml:para>The paths of the snapshot files. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -27149,7 +27840,7 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology of the running cluster to compare the snapshots with.</maml:para>
@@ -27173,9 +27864,9 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Member</maml:name>
+          <maml:name>BootMember</maml:name>
           <maml:description>
-            <maml:para>The member on whose host -Boot starts the temporary etcd. The default is a healthy follower.</maml:para>
+            <maml:para>The member on whose host the temporary etcd starts. This parameter implies -Boot. The default is a healthy follower.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27268,7 +27959,7 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology of the running cluster to compare the snapshots with.</maml:para>
@@ -27293,9 +27984,9 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Member</maml:name>
+        <maml:name>BootMember</maml:name>
         <maml:description>
-          <maml:para>The member on whose host -Boot starts the temporary etcd. The default is a healthy follower.</maml:para>
+          <maml:para>The member on whose host the temporary etcd starts. This parameter implies -Boot. The default is a healthy follower.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -27487,9 +28178,9 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Timeout</maml:name>
+          <maml:name>StopTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -27631,9 +28322,9 @@
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Timeout</maml:name>
+        <maml:name>StopTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -27832,7 +28523,7 @@
       <command:verb>Uninstall</command:verb>
       <command:noun>EtcdMember</command:noun>
       <maml:description>
-        <maml:para>Uninstalls members from their hosts without deleting their data or changing etcd's member list.</maml:para>
+        <maml:para>Uninstalls members from their hosts without deleting their data. etcd's member list is not changed.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -27859,9 +28550,9 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Timeout</maml:name>
+          <maml:name>StopTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -28015,9 +28706,9 @@
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Timeout</maml:name>
+        <maml:name>StopTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -28240,7 +28931,7 @@
       <command:verb>Unlock</command:verb>
       <command:noun>EtcdHost</command:noun>
       <maml:description>
-        <maml:para>Breaks an EtcdHa command's lock on a host, so that another command can change the host.</maml:para>
+        <maml:para>Breaks an EtcdHa command's lock on a host. Another command can then change the host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -29128,7 +29819,7 @@
       <command:verb>Update</command:verb>
       <command:noun>EtcdCertificate</command:noun>
       <maml:description>
-        <maml:para>Renews expiring or expired certificates, one member at a time, without a restart.</maml:para>
+        <maml:para>Renews expiring or expired certificates without a restart. The cmdlet processes one member at a time.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -31250,7 +31941,7 @@
       <command:verb>Update</command:verb>
       <command:noun>EtcdExternalConfig</command:noun>
       <maml:description>
-        <maml:para>Updates the etcd endpoints of the API servers after a member was added, removed or moved.</maml:para>
+        <maml:para>Updates the etcd endpoints of the API servers. Run this cmdlet after a member was added, removed or moved.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -31278,20 +31969,20 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Member</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CertificateMember</maml:name>
           <maml:description>
             <maml:para>The etcd member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any of them works. If a control plane host also runs an etcd member, the host keeps the certificate of its own member.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
-            <maml:name>String[]</maml:name>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>the first member</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Timeout</maml:name>
+          <maml:name>HealthTimeout</maml:name>
           <maml:description>
             <maml:para>How long to wait for an API server to become ready after its restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
@@ -31445,20 +32136,20 @@
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Member</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CertificateMember</maml:name>
         <maml:description>
           <maml:para>The etcd member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any of them works. If a control plane host also runs an etcd member, the host keeps the certificate of its own member.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
-          <maml:name>String[]</maml:name>
+          <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>the first member</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Timeout</maml:name>
+        <maml:name>HealthTimeout</maml:name>
         <maml:description>
           <maml:para>How long to wait for an API server to become ready after its restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
@@ -31576,18 +32267,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>

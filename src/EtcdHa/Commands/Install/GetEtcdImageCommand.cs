@@ -125,7 +125,8 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
         foreach (string? version in (string?[]?)KubernetesVersion ?? [null])
         {
             IReadOnlyList<EtcdImageReference> images = await HostKubeadm.ImagesAsync(
-                connector, target, version is null ? null : Core.Configuration.Releases.KubernetesVersion.Parse(version), cancellationToken);
+                connector, target, version is null ? null : Core.Configuration.Releases.KubernetesVersion.Parse(version),
+                cancellationToken);
             pipeline.WriteObjects(images.Where(IsDesired));
         }
     }

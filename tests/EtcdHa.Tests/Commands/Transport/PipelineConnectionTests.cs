@@ -29,7 +29,8 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     public void Cmdlets_of_one_pipeline_share_one_connection_per_host_and_close_it_at_the_end()
     {
         ScriptResult result =
-            Run("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles | Test-EtcdClusterHealth -ThroughSsh -ResponseTimeout 60 -Verbose");
+            Run("$topology | Test-EtcdMemberFiles | Test-EtcdMemberFiles "
+                + "| Test-EtcdClusterHealth -ThroughSsh -ResponseTimeout 60 -Verbose");
         Assert.Equal(3, result.As<EtcdEndpointHealth>().Count());
         AssertLogins(1);
         AssertAllClosed();
