@@ -215,7 +215,7 @@ function New-Package {
     if (Test-Path $target) { Remove-Item $target -Recurse -ProgressAction SilentlyContinue }
     $null = New-Item -ItemType Directory $target
     Copy-Item "$root/EtcdHa.psd1", "$root/bin", "$root/en-US" $target -Recurse -ProgressAction SilentlyContinue
-    Copy-Item "$root/tests/Cluster" "$target/Tests" -Recurse
+    Copy-Item "$root/src/ClusterTests" "$target/Tests" -Recurse
 
     # The release notes are the first section of the changelog.
     $notes = ((Get-Content "$root/CHANGELOG.md" -Raw) -split '(?m)^## ')[1] -replace "'", "''"

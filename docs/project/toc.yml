@@ -5,6 +5,6 @@
 - href: ../../ARCHITECTURE.md
 - href: ../../tests/Lab/README.md
 - href: ../../tests/Acceptance/README.md
-- href: ../../tests/Cluster/README.md
+- href: ../../src/ClusterTests/README.md
 - href: ../../tests/Faults.md
 - href: ../../tests/Mutation.md

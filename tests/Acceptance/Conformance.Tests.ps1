@@ -4,7 +4,7 @@
 BeforeAll {
     . $PSScriptRoot/Lab.ps1
     Import-Module EtcdHa
-    . $PSScriptRoot/../Cluster/BeEtcdConformant.ps1
+    . $PSScriptRoot/../../src/ClusterTests/BeEtcdConformant.ps1
     if (Test-InsideLab) {
         Invoke-Lab reset
         $staging = Join-Path ([IO.Path]::GetTempPath()) "etcdha-conformance-$PID"
@@ -54,7 +54,7 @@ $run = Invoke-Pester -Container (New-PesterContainer -Path $tests -Data @{ Topol
 $run.Failed | ForEach-Object { "$($_.ExpandedPath): $($_.ErrorRecord)" }
 "$($run.PassedCount) passed, $($run.FailedCount + $run.FailedContainersCount) failed"
 '@
-        $tests = "$((Get-Module EtcdHa).ModuleBase)/Tests", "$PSScriptRoot/../Cluster" | Where-Object { Test-Path $_ } | Select-Object -First 1
+        $tests = "$((Get-Module EtcdHa).ModuleBase)/Tests", "$PSScriptRoot/../../src/ClusterTests" | Where-Object { Test-Path $_ } | Select-Object -First 1
         $program, $first = Get-PowerShellCommand
         $said = & $program @first -NoProfile -File $script (Get-Module Pester).Path $tests $staging
         $said | Should -Be '11 passed, 0 failed'

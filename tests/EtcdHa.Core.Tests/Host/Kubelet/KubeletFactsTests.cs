@@ -74,9 +74,9 @@ public sealed class KubeletFactsTests : IDisposable
     [InlineData("imports", "1.7.24", "systemd", "registry.example/pause:3.9")]
     [InlineData("imports-replace", "1.7.24", "cgroupfs", "registry.example/pause:3.9")] // An import replaces the plugin's section.
     [InlineData("imports-replace", "2.1.9", "systemd", "registry.example/pause:3.9")] // This version merges the sections.
-    [InlineData("B35", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
-    [InlineData("B36", "1.7.24", null, "registry.k8s.io/pause:3.8")]
-    [InlineData("B36", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
+    [InlineData("version3-old-section", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
+    [InlineData("legacy-systemd-cgroup", "1.7.24", null, "registry.k8s.io/pause:3.8")]
+    [InlineData("legacy-systemd-cgroup", "2.1.9", "cgroupfs", "registry.k8s.io/pause:3.10")]
     public async Task The_driver_and_sandbox_image_are_those_that_containerd_actually_uses(
         string folder, string version, string? driver, string image)
     {

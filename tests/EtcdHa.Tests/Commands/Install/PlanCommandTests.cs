@@ -76,7 +76,7 @@ public sealed class PlanCommandTests : CommandTest
         Run(
             "function Get-ShouldOperator {} function Add-ShouldOperator { param($Name, $InternalName, $Test) $script:operator = $Name; "
             + "$script:test = $Test }");
-        Run($". '{Path.Combine(BuiltModule.Root, "tests/Cluster/BeEtcdConformant.ps1")}'");
+        Run($". '{Path.Combine(BuiltModule.Root, "src/ClusterTests/BeEtcdConformant.ps1")}'");
         Assert.Equal("BeEtcdConformant", One<string>("$script:operator"));
         Run("$topology = @($topology | New-EtcdKubeadmConfig -StagingPath staging)[0].Topology");
 

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Tests.Features.Import;
 
 /// <summary>Refreshes a stale topology from the files on the hosts. No etcd runs.</summary>
 [Integration]
-public sealed class ClusterRefresherTests
+public sealed class ClusterImporterRefreshTests
 {
     [Fact]
     public async Task A_refresh_adopts_a_renamed_member_and_a_SAN_and_a_schedule_and_keeps_the_CA_key_host()
