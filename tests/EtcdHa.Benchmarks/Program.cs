@@ -12,14 +12,17 @@ namespace EtcdHa.Benchmarks;
 internal static class Program
 {
     private const string Help = """
-        EtcdHa.Benchmarks                          all benchmarks but the tables below
-        EtcdHa.Benchmarks --filter '*Certificate*' those of a name
+        EtcdHa.Benchmarks
+            Runs all BenchmarkDotNet benchmarks.
+        EtcdHa.Benchmarks --filter '*Certificate*'
+            Runs the benchmarks whose names match.
         EtcdHa.Benchmarks --scenarios MODULE FILE [SCENARIO …]
-                                                   a packaged module's EtcdHa.psd1 in real pwsh against its rivals, inside a lab of seven hosts;
-                                                   the rows go to FILE as JSON. build.ps1 -Task Benchmark does it all: see docs/speed.md
-        EtcdHa.Benchmarks --many-hosts             48 hosts on loopback, 16 at a time: time, processors and memory, against ssh; needs root and sshd
+            Compares a packaged module (MODULE is its EtcdHa.psd1) with other tools, and writes the rows to FILE as JSON.
+            Needs a lab of seven hosts, which build.ps1 -Task Benchmark starts. See docs/speed.md.
+        EtcdHa.Benchmarks --many-hosts
+            Compares time, CPU and memory with ssh on 48 loopback hosts, 16 at a time. Needs root and sshd.
 
-        What follows is BenchmarkDotNet's own.
+        The options of BenchmarkDotNet follow.
 
         """;
 

@@ -21,7 +21,8 @@ internal static class Chart
               </g>
             """));
         return Invariant($"""
-            <svg xmlns="http://www.w3.org/2000/svg" width="720" height="{44 + (shown.Length * RowHeight)}" font-family="sans-serif" font-size="13">
+            <svg xmlns="http://www.w3.org/2000/svg" width="720" height="{44 + (shown.Length * RowHeight)}"
+                font-family="sans-serif" font-size="13">
               <rect width="100%" height="100%" fill="white"/>
               <rect x="{Left}" y="12" width="12" height="12" fill="#1f6feb"/><text x="{Left + 18}" y="23">EtcdHa</text>
               <rect x="{Left + 90}" y="12" width="12" height="12" fill="#9aa4af"/><text x="{Left + 108}" y="23">by hand</text>

@@ -38,7 +38,8 @@ internal sealed class LabCluster : IDisposable
 
     public Task DescribeAsync() => _bench.Warm.RunAsync($$"""
         $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY;
-        {{string.Join(", ", _members.Select((m, i) => $"(New-EtcdMember {m.Name} {m.Address} -SshTarget {SshEndpoint(i).Host}:{SshEndpoint(i).Port})"))}} |
+        {{string.Join(", ", _members.Select((m, i) =>
+            $"(New-EtcdMember {m.Name} {m.Address} -SshTarget {SshEndpoint(i).Host}:{SshEndpoint(i).Port})"))}} |
         New-EtcdTopology -KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -KeyAlgorithm {{_algorithm}}
         -SshUser ubuntu -IdentityFile {{Folder}}/key -KnownHostsFile {{Folder}}/known_hosts -InitialClusterToken benchmark
         -ExtraArg quota-backend-bytes=4294967296 |

@@ -231,7 +231,8 @@ public sealed class DroppedConnectionTests
             // The disk fills up when this file is decoded. The first two base64 calls decode the frame and the script.
             host.Install("base64", $$"""
                 read -r count < {{host.Root}}/count; echo $((count + 1)) > {{host.Root}}/count
-                [ "$count" -lt {{file + 2}} ] || { head -c 10 | /usr/bin/base64 -d 2>/dev/null; echo 'base64: write error: No space left on device' >&2; exit 1; }
+                [ "$count" -lt {{file + 2}} ] ||
+                    { head -c 10 | /usr/bin/base64 -d 2>/dev/null; echo 'base64: write error: No space left on device' >&2; exit 1; }
                 exec /usr/bin/base64 "$@"
                 """);
             await File.WriteAllTextAsync(Path.Combine(host.Root, "count"), "0\n", Token);

@@ -7,7 +7,8 @@ public sealed class EtcdLogTests
 {
     private const string FatalMessage = "member b3a4986d80afe339 has already been bootstrapped";
     private const string Zap =
-        """{"level":"fatal","ts":"2026-11-26T15:14:43.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"member b3a4986d80afe339 has already been bootstrapped","stacktrace":"go.etcd.io/etcd"}""";
+        """{"level":"fatal","ts":"2026-11-26T15:14:43.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"member """
+        + """b3a4986d80afe339 has already been bootstrapped","stacktrace":"go.etcd.io/etcd"}""";
     private const string Capnslog = "2026-11-26 15:14:43.123456 C | etcdmain: " + FatalMessage;
     private const string Chatter =
         """{"level":"info","ts":"2026-11-26T15:14:42.900Z","msg":"opened backend db","path":"/var/lib/etcd/member/snap/db"}""";

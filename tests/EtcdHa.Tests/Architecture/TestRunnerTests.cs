@@ -20,9 +20,12 @@ public sealed class TestRunnerTests : IDisposable
             """);
 
         string[] lines = Run($$"""
-            function Job($Name, $Cases, $ExitCode) { @{ Name = $Name; Command = $pwsh + '-File', '{{_folder["program.ps1"]}}', $Cases, $ExitCode } }
+            function Job($Name, $Cases, $ExitCode) {
+                @{ Name = $Name; Command = $pwsh + '-File', '{{_folder["program.ps1"]}}', $Cases, $ExitCode }
+            }
             $jobs = @(
-                Job mixed '<testcase name="a" time="1.5"/><testcase name="b"><failure message="lost"/></testcase><testcase name="c"><skipped/></testcase>' 1
+                Job mixed ('<testcase name="a" time="1.5"/><testcase name="b"><failure message="lost"/></testcase>' +
+                    '<testcase name="c"><skipped/></testcase>') 1
                 Job cleanup '<testcase name="d"/>' 1
                 Job suite '<testcase name="e"/><testcase name="f" status="NotRun"/><error/>' 0
                 Job crash crash 134

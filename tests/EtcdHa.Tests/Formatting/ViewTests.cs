@@ -39,8 +39,9 @@ public sealed class ViewTests : IDisposable
     public void The_Status_view_shows_the_columns_of_etcdctl_endpoint_status()
     {
         string shown = _session.Invoke("""
-            [EtcdHa.EtcdEndpointHealth] @{ Endpoint = 'https://10.0.0.7:2379'; Member = [EtcdHa.EtcdMember]::new('infra1', '10.0.0.7'); Healthy = $true
-                MemberId = 'b8e0209f10499c4e'; Version = '3.5.30'; RaftTerm = 2; RaftIndex = 10; DbSize = 20480 } | Format-Table -View Status | Out-String
+            [EtcdHa.EtcdEndpointHealth] @{ Endpoint = 'https://10.0.0.7:2379'; Member = [EtcdHa.EtcdMember]::new('infra1', '10.0.0.7')
+                Healthy = $true; MemberId = 'b8e0209f10499c4e'; Version = '3.5.30'; RaftTerm = 2; RaftIndex = 10; DbSize = 20480 } |
+                Format-Table -View Status | Out-String
             """).RequireNoErrors().Text();
         Assert.Matches(@"Member +Version +Role +DbSize +DbSizeInUse +RaftTerm +RaftIndex +Alarms", shown);
         Assert.Matches(@"infra1 +3\.5\.30 +20 kB +2 +10", shown);

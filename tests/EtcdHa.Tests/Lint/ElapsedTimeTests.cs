@@ -32,6 +32,8 @@ public sealed partial class ElapsedTimeTests
     [InlineData("Run(\"Measure-Command { Get-EtcdMemberIdentity }\");")]
     public void A_measurement_is_recognized(string line) => Assert.Matches(Measurement(), line);
 
-    [GeneratedRegex(@"Stopwatch|GetElapsedTime|TickCount|Measure-Command|DateTime(?:Offset)?\.(?:Utc)?Now - [a-z_]|InRange\([^,]*\.Took\b|\.Took(?:\.Total\w+)? [<>]")]
+    [GeneratedRegex(
+        @"Stopwatch|GetElapsedTime|TickCount|Measure-Command|DateTime(?:Offset)?\.(?:Utc)?Now - [a-z_]"
+        + @"|InRange\([^,]*\.Took\b|\.Took(?:\.Total\w+)? [<>]")]
     private static partial Regex Measurement();
 }

@@ -54,7 +54,8 @@ public sealed partial class FaultTableTests
             $"The tier of fault {string.Join(", ", wrong)} is out of date. {Approval.Advice}");
 
         static string WithTiers(Match row)
-            => $"{row.Value[..row.Groups["tiers"].Index]}{string.Join(", ", Tiers.Intersect(NamesIn(row).SelectMany(name => Tests[name])))} |";
+            => row.Value[..row.Groups["tiers"].Index]
+                + $"{string.Join(", ", Tiers.Intersect(NamesIn(row).SelectMany(name => Tests[name])))} |";
     }
 
     [Theory]

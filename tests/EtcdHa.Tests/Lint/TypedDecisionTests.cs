@@ -12,17 +12,16 @@ public sealed partial class TypedDecisionTests
     // The code that may search a message, and why.
     private static readonly Dictionary<string, string> Allowed = new()
     {
-        ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: e.Message.Contains("] = "SSH.NET tells it in its message only",
-        ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: cause.Message.IndexOf("] = "a text: SSH.NET's, shortened",
-        ["EtcdHa.Core/Transport/Ssh/SshNet/SshAlgorithms.cs: message.Contains("] = "SSH.NET tells it in its message only",
-        ["EtcdHa.Core/Features/Preflight/WritablePathCheck.cs: reason.Contains("] = "mkdir tells it in its message only; LC_ALL is C",
-        ["EtcdHa.Core/Cluster/Etcd/EtcdHealthText.cs: row.Error.StartsWith("] = "a text: etcdctl's, which ends some with a blank",
-        ["EtcdHa.Core/Features/Preflight/CheckResult.cs: error.Message.StartsWith("] = "a text: the host is named once",
-        ["EtcdHa.Core/Features/Install/InstallPreflight.cs: row.Finding.Contains("] = "a text: the path is named once",
-        ["EtcdHa.Core/Engine/Failure.cs: Error.Message.Contains("] = "a text: the member is named once",
-        ["EtcdHa.Core/Cluster/Quorum/QuorumGuard.cs: error.Message.Contains("] = "a text: the member is named once",
-        ["EtcdHa/Completion/MadeByAttribute.cs: cause.Message.EndsWith("] = "a text: a question gets no period",
-        ["EtcdHa/Errors/ErrorRecords.cs: exception.Message.Contains("] = "a text: the host is named once",
+        ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: e.Message.Contains("] = "SSH.NET reports the cause only in its message",
+        ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: cause.Message.IndexOf("] = "shortens SSH.NET's message",
+        ["EtcdHa.Core/Transport/Ssh/SshNet/SshAlgorithms.cs: message.Contains("] = "SSH.NET reports the cause only in its message",
+        ["EtcdHa.Core/Features/Preflight/WritablePathCheck.cs: reason.Contains("] = "mkdir reports the cause only in its message; LC_ALL is C",
+        ["EtcdHa.Core/Cluster/Etcd/EtcdHealthText.cs: row.Error.StartsWith("] = "copies etcdctl, which ends some errors with a space",
+        ["EtcdHa.Core/Features/Preflight/CheckResult.cs: error.Message.StartsWith("] = "avoids naming the host twice",
+        ["EtcdHa.Core/Features/Install/InstallPreflight.cs: row.Finding.Contains("] = "avoids naming the path twice",
+        ["EtcdHa.Core/Engine/Failure.cs: Error.Message.Contains("] = "avoids naming the member twice",
+        ["EtcdHa/Completion/MadeByAttribute.cs: cause.Message.EndsWith("] = "adds no period to a question",
+        ["EtcdHa/Errors/ErrorRecords.cs: exception.Message.Contains("] = "avoids naming the host twice",
     };
 
     private static readonly string Root = Path.Combine(BuiltModule.Root, "src");
@@ -48,7 +47,8 @@ public sealed partial class TypedDecisionTests
 
     // Matches a search in a message, or its comparison with a literal. An ErrorId is stable, so it may be compared as a whole.
     [GeneratedRegex(
-        @"(?:\w+\.(?:Reason|Finding|Action|Message|RecommendedAction|ErrorId|FullyQualifiedErrorId|Error|Warning|Remedy)|\b(?:reason|finding|message|errorId))"
+        @"(?:\w+\.(?:Reason|Finding|Action|Message|RecommendedAction|ErrorId|FullyQualifiedErrorId|Error|Warning|Remedy)"
+        + @"|\b(?:reason|finding|message|errorId))"
         + @"(?:\.(?:Contains|StartsWith|EndsWith|IndexOf|Split)\(|(?<![Ee]rrorId)\s(?:==|!=|is)\s[^;,)?\n]*?"")")]
     private static partial Regex TextRead();
 

@@ -143,7 +143,8 @@ public sealed class RealKubernetesTests
             controlPlane.Root(
                 $"""
                 cd /etc/kubernetes
-                sed -e /--encryption-provider-config/d -e '/^    - kube-apiserver$/a\    - --encryption-provider-config=/etc/kubernetes/pki/{key}.yaml' \
+                sed -e /--encryption-provider-config/d \
+                    -e '/^    - kube-apiserver$/a\    - --encryption-provider-config=/etc/kubernetes/pki/{key}.yaml' \
                     manifests/kube-apiserver.yaml > kube-apiserver.yaml
                 mv kube-apiserver.yaml manifests/
                 until pgrep -ax kube-apiserver | grep -q {key}.yaml && kubectl --kubeconfig admin.conf get --raw /readyz; do sleep 1; done

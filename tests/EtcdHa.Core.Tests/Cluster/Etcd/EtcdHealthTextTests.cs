@@ -140,7 +140,9 @@ public sealed partial class EtcdHealthTextTests
     private static string WithoutNanoseconds(string line)
         => Milliseconds().Replace(line, match => match.Groups[1].Value.TrimEnd('0') + "ms");
 
-    [GeneratedRegex(@"^(?<endpoint>\S+) is (healthy: successfully committed proposal: took = (?<took>\S+)|unhealthy: failed to commit proposal: (?<error>.*))$")]
+    [GeneratedRegex(
+        @"^(?<endpoint>\S+) is (healthy: successfully committed proposal: took = (?<took>\S+)"
+        + @"|unhealthy: failed to commit proposal: (?<error>.*))$")]
     private static partial Regex Line();
 
     [GeneratedRegex("\"took\":\"([^\"]+)\"")]

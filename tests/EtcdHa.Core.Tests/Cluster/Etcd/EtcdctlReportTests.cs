@@ -232,6 +232,8 @@ public sealed partial class EtcdctlReportTests
     [GeneratedRegex(@"\d+\.\d+m?s\b")]
     private static partial Regex Time();
 
-    [GeneratedRegex(@"^(?<endpoint>\S+) is (healthy: successfully committed proposal: took = (?<took>\S+)|unhealthy: failed to commit proposal: (?<error>.*))$")]
+    [GeneratedRegex(
+        @"^(?<endpoint>\S+) is (healthy: successfully committed proposal: took = (?<took>\S+)"
+        + @"|unhealthy: failed to commit proposal: (?<error>.*))$")]
     private static partial Regex Sentence();
 }

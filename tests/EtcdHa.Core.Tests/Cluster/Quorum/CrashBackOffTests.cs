@@ -12,7 +12,9 @@ namespace EtcdHa.Core.Tests.Cluster.Quorum;
 public sealed class CrashBackOffTests
 {
     private const string Current =
-        """E1226 00:10:11.123456 812 pod_workers.go:1324] "Error syncing pod, skipping" err="failed to \"StartContainer\" for \"etcd\" with CrashLoopBackOff: \"back-off 5m0s restarting failed container=etcd pod=etcd-infra2_kube-system(0a1b)\"" pod="kube-system/etcd-infra2" """;
+        """E1226 00:10:11.123456 812 pod_workers.go:1324] "Error syncing pod, skipping" """
+        + """err="failed to \"StartContainer\" for \"etcd\" with CrashLoopBackOff: """
+        + """\"back-off 5m0s restarting failed container=etcd pod=etcd-infra2_kube-system(0a1b)\"" pod="kube-system/etcd-infra2" """;
 
     [Theory]
     [InlineData(Current, "", true)]

@@ -111,7 +111,8 @@ public sealed class NextStartRuleTests
     private static string Pod(string container, string hostPath = "/var/lib/etcd", string subPath = "") => $$$"""
         spec:
           containers:
-          - {{{{container}}}, volumeMounts: [{name: data, mountPath: /data{{{(subPath.Length > 0 ? ", subPath: " + subPath : "")}}}}, {name: config, mountPath: /config}]}
+          - {{{{container}}}, volumeMounts: [{name: data, mountPath: /data{{{(subPath.Length > 0 ? ", subPath: " + subPath : "")}}}},
+              {name: config, mountPath: /config}]}
           volumes:
           - {name: data, hostPath: {path: {{{hostPath}}}}}
           - {name: config, hostPath: {path: /etc/etcd}}

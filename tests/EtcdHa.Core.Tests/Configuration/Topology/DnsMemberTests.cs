@@ -25,7 +25,8 @@ public sealed class DnsMemberTests
         Assert.Contains("--advertise-client-urls=https://infra1.example.com:2379\n", manifest, StringComparison.Ordinal);
         Assert.Contains("--initial-advertise-peer-urls=https://infra1.example.com:2380\n", manifest, StringComparison.Ordinal);
         Assert.Contains(
-            "--initial-cluster=infra0=https://infra0.example.com:2380,infra1=https://infra1.example.com:2380,infra2=https://infra2.example.com:2380\n",
+            "--initial-cluster=infra0=https://infra0.example.com:2380,infra1=https://infra1.example.com:2380,"
+            + "infra2=https://infra2.example.com:2380\n",
             manifest,
             StringComparison.Ordinal);
     }

@@ -242,7 +242,8 @@ public sealed class KubeadmConfigReaderTests
     public void JSON_and_empty_fields_are_read_as_kubeadm_reads_them()
     {
         KubeadmEtcdConfig config = KubeadmConfigReader.Read(
-            """{"apiVersion": "kubeadm.k8s.io/v1beta3", "kind": "ClusterConfiguration", "etcd": {"local": {"dataDir": "", "imageTag": null, "extraArgs": {"b": "1", "a": null}}}}""",
+            """{"apiVersion": "kubeadm.k8s.io/v1beta3", "kind": "ClusterConfiguration","""
+            + """ "etcd": {"local": {"dataDir": "", "imageTag": null, "extraArgs": {"b": "1", "a": null}}}}""",
             "config.json").Config;
 
         Assert.Null(config.DataDirectory);

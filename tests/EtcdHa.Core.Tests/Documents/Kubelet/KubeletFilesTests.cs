@@ -89,8 +89,10 @@ public sealed class KubeletFilesTests
     public void Extra_fields_are_merged_into_existing_sections_or_appended_in_alphabetical_order()
     {
         const string Setting = """
-            {"volumePluginDir":"/var/lib/kubelet/volumeplugins","failCgroupV1":false,"resolvConf":"","maxPods":20,"cpuCFSQuotaPeriod":"10ms",
-             "authentication":{"x509":{"clientCAFile":"/etc/ca.crt"}},"evictionHard":{"memory.available":"5%"},"allowedUnsafeSysctls":["net.*"],"systemReserved":{}}
+            {"volumePluginDir":"/var/lib/kubelet/volumeplugins","failCgroupV1":false,"resolvConf":"",
+             "maxPods":20,"cpuCFSQuotaPeriod":"10ms",
+             "authentication":{"x509":{"clientCAFile":"/etc/ca.crt"}},"evictionHard":{"memory.available":"5%"},
+             "allowedUnsafeSysctls":["net.*"],"systemReserved":{}}
             """;
 
         string text = KubeletFiles.Configuration(new KubeletOptions(Setting: Setting), GuideSettings);

@@ -112,7 +112,10 @@ public sealed class SnapshotBootTests : IDisposable
             cd "${folder%%,*}" || exit
             program=$7
             shift 7
-            case $program in /work/*) program=.${program#/work} ;; *) program={{Path.GetDirectoryName(TestEtcdCluster.EtcdctlPath)}}/$program ;; esac
+            case $program in
+                /work/*) program=.${program#/work} ;;
+                *) program={{Path.GetDirectoryName(TestEtcdCluster.EtcdctlPath)}}/$program ;;
+            esac
             exec env -i ETCDCTL_API=3 "$program" "$@"
             """);
         EtcdTopology topology = Samples.Guide() with { DataDirectory = etcd.DataDirectory(0) };

@@ -56,7 +56,9 @@ public sealed partial class StatusReportTests
         Assert.Contains("""etcdha_cluster_state{cluster="a \"b\" \\ c\nd",endpoint="https://10.0.0.6:2379"} 3""", samples);
         Assert.Contains(
             """etcdha_cluster_checked_timestamp_seconds{cluster="production",endpoint="https://10.0.0.6:2379"} 1798012860""", samples);
-        Assert.Contains("""etcdha_cluster_findings{cluster="a \"b\" \\ c\nd",endpoint="https://10.0.0.6:2379",id="MemberUnreachable",severity="Warning"} 3""", samples);
+        Assert.Contains(
+            """etcdha_cluster_findings{cluster="a \"b\" \\ c\nd",endpoint="https://10.0.0.6:2379","""
+            + """id="MemberUnreachable",severity="Warning"} 3""", samples);
         Assert.DoesNotContain(samples, l => l.StartsWith("etcdha_cluster_db_size_bytes{cluster=\"a ", StringComparison.Ordinal));
         Assert.DoesNotContain(samples, l => l.StartsWith("etcdha_cluster_alarms{cluster=\"a ", StringComparison.Ordinal));
         Assert.Equal(

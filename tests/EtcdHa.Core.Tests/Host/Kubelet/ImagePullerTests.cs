@@ -262,7 +262,8 @@ public sealed class ImagePullerTests : IDisposable
         echo "{{tool}} $*" >> {{host.Root}}/{{tool}}.log
         case $* in
             *pull*) echo "$*" > {{host.Root}}/{{tool}}.image; echo done ;;
-            *images\ ls*) echo 'REF TYPE DIGEST SIZE'; [ ! -f {{host.Root}}/{{tool}}.image ] || echo '{{Image}} application/vnd {{Id}} 22MiB' ;;
+            *images\ ls*) echo 'REF TYPE DIGEST SIZE'
+                [ ! -f {{host.Root}}/{{tool}}.image ] || echo '{{Image}} application/vnd {{Id}} 22MiB' ;;
             *images*|*inspect*) [ -f {{host.Root}}/{{tool}}.image ] && echo '{{Id}}' ;;
         esac
         """);

@@ -36,7 +36,9 @@ public sealed class KubeletFactsTests : IDisposable
         host.Install("containerd", """
             case "$*" in
                 --version) echo 'containerd containerd.io v2.1.3 c787fb98911740dd3ff2d0e45ce88cdf01410486' ;;
-                "config dump") printf '%s\n' "version = 3" "disabled_plugins = []" "required_plugins = ['cri']" "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]" "  SystemdCgroup = true" "  password = 'sesame'" ;;
+                "config dump") printf '%s\n' "version = 3" "disabled_plugins = []" "required_plugins = ['cri']" \
+                    "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]" \
+                    "  SystemdCgroup = true" "  password = 'sesame'" ;;
             esac
             """);
         host.Write("/etc/containerd/config.toml", "disabled_plugins = ['cri']\n");

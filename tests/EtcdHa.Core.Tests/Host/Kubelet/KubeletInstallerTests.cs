@@ -106,7 +106,9 @@ public sealed class KubeletInstallerTests
     {
         await using TestHost host = await WithKubeletAsync(shell);
         host.Unit(active: "activating", sub: "auto-restart", pid: 0);
-        const string end = """E1127 05:19:51.750000    1234 run.go:74] "command failed" err="failed to run Kubelet: running with swap on is not supported" """;
+        const string end =
+            """E1127 05:19:51.750000    1234 run.go:74] "command failed" """
+            + """err="failed to run Kubelet: running with swap on is not supported" """;
         host.Journal(
             "I1127 05:19:51.700000    1234 server.go:1] \"Kubelet version\" v1.36.3\n" + end + "\n",
             "kubelet.service: Failed with result 'exit-code'.\n");
@@ -161,7 +163,8 @@ public sealed class KubeletInstallerTests
         host.Install("systemctl", $$"""
             case $1 in
                 show) n=$(cat {{host.Root}}/count 2>/dev/null || echo 1); echo $((n + 1)) > {{host.Root}}/count
-                      printf 'LoadState=loaded\nActiveState=active\nSubState=running\nUnitFileState=enabled\nMainPID=%s\n' "$((n + 100000))" ;;
+                      printf 'LoadState=loaded\nActiveState=active\nSubState=running\nUnitFileState=enabled\nMainPID=%s\n' \
+                          "$((n + 100000))" ;;
             esac
             """);
         host.Journal("", "kubelet.service: Main process exited, code=killed, status=9/KILL\n");

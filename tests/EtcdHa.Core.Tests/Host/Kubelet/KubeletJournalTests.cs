@@ -36,8 +36,12 @@ public sealed class KubeletJournalTests
     public void An_empty_journal_has_no_excerpt(string journal) => Assert.Equal("", KubeletJournal.Excerpt(journal));
 
     [Theory]
-    [InlineData("""E1230 01:02:03.000004 7 pod_workers.go:1301] "Error syncing pod, skipping" err="failed to \"StartContainer\"" pod="kube-system/etcd-a" podUID="1" """)]
-    [InlineData("""E1230 01:02:03.000004 7 pod_workers.go:190] Error syncing pod 1 ("etcd-a_kube-system(1)"), skipping: failed to "StartContainer" """)]
+    [InlineData(
+        """E1230 01:02:03.000004 7 pod_workers.go:1301] "Error syncing pod, skipping" """
+        + """err="failed to \"StartContainer\"" pod="kube-system/etcd-a" podUID="1" """)]
+    [InlineData(
+        """E1230 01:02:03.000004 7 pod_workers.go:190] Error syncing pod 1 ("etcd-a_kube-system(1)"), """
+        + """skipping: failed to "StartContainer" """)]
     public void The_reason_of_a_pod_error_is_read_from_old_and_new_kubelets(string line)
         => Assert.Equal(["failed to \"StartContainer\""], KubeletJournal.PodErrors(["I1230 01:02:03.000004 7 kubelet.go:1] other", line]));
 }

@@ -31,7 +31,9 @@ internal sealed class TestClusterWorkCommand : ClusterCommand
 public sealed class SeveralClustersTests() : CommandTest(typeof(TestClusterWorkCommand))
 {
     private const string Two = """
-        $one, $two = 'one', 'two' | ForEach-Object { $name = $_; 0..2 | ForEach-Object { New-EtcdMember "$name$_" "192.0.2.$($_ + 6)" -SshTarget "ubuntu@127.0.0.1:$($_ + 7)" } | New-EtcdTopology -InitialClusterToken $name };
+        $one, $two = 'one', 'two' | ForEach-Object { $name = $_
+            0..2 | ForEach-Object { New-EtcdMember "$name$_" "192.0.2.$($_ + 6)" -SshTarget "ubuntu@127.0.0.1:$($_ + 7)" } |
+            New-EtcdTopology -InitialClusterToken $name };
         """;
 
     [Fact]

@@ -27,7 +27,8 @@ public sealed class LocalStepsTests : CommandTest
     {
         EtcdCertificateSet[] sets = All<EtcdCertificateSet>(
             """
-            0..2 | ForEach-Object { [pscustomobject] @{ Name = "infra$_"; Address = "10.0.0.$($_ + 6)"; Rack = 'r1' } } | New-EtcdMember | New-EtcdTopology -KeyAlgorithm ECDSA-P256 |
+            0..2 | ForEach-Object { [pscustomobject] @{ Name = "infra$_"; Address = "10.0.0.$($_ + 6)"; Rack = 'r1' } } |
+                New-EtcdMember | New-EtcdTopology -KeyAlgorithm ECDSA-P256 |
                 New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet
             """);
         Assert.Equal(["infra0", "infra1", "infra2"], sets.Select(s => s.Member.Name));
@@ -129,8 +130,8 @@ public sealed class LocalStepsTests : CommandTest
     public void Without_a_token_the_configs_match_the_kubeadm_guide_byte_for_byte()
     {
         EtcdKubeadmConfig[] configs = All<EtcdKubeadmConfig>(
-            $"{Topology} -NoInitialClusterToken -KubernetesVersion v1.36.3 -KeyAlgorithm RSA-2048 -WarningAction Ignore | New-EtcdKubeadmConfig"
-                .Replace(" -KeyAlgorithm ECDSA-P256", "", StringComparison.Ordinal));
+            Topology.Replace(" -KeyAlgorithm ECDSA-P256", "", StringComparison.Ordinal)
+            + " -NoInitialClusterToken -KubernetesVersion v1.36.3 -KeyAlgorithm RSA-2048 -WarningAction Ignore | New-EtcdKubeadmConfig");
         Assert.Equal(3, configs.Length);
         Assert.All(configs, config =>
         {

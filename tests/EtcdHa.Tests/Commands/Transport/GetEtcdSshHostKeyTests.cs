@@ -21,7 +21,8 @@ public sealed class GetEtcdSshHostKeyTests : IDisposable
     public void A_topology_queries_the_hosts_of_its_members_with_its_SSH_settings()
     {
         ScriptResult result = _session.Invoke("""
-            $topology = (New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -SshUser ada -WarningAction Ignore
+            $topology = (New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) |
+                New-EtcdTopology -SshUser ada -WarningAction Ignore
             $topology | Get-EtcdSshHostKey -Verbose
             """);
 

@@ -33,7 +33,8 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
 
         // Back up every second until the first backup is pruned. Backups dated in the future, from a wrong clock, must be pruned too.
         leader.Root($"""
-            sed -i -e 's/^OnCalendar=.*/OnCalendar=*:*:*/' -e 's/^RandomizedDelaySec=.*/AccuracySec=1ms/' /etc/systemd/system/etcdha-backup.timer
+            sed -i -e 's/^OnCalendar=.*/OnCalendar=*:*:*/' -e 's/^RandomizedDelaySec=.*/AccuracySec=1ms/' \
+                /etc/systemd/system/etcdha-backup.timer
             first=$(ls {Folder}/*.db | head -n 1)
             for year in 2098 2099; do cp "$first" "$(echo "$first" | sed "s/-20..-\(.*\)-r.*/-$year-\1-r0.db/")"; done
             systemctl daemon-reload

@@ -208,8 +208,10 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
             $ErrorActionPreference = 'Stop'
             Import-Module '{{BuiltModule.Manifest}}'
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
-            {{members}} | New-EtcdTopology -SshUser ubuntu -IdentityFile '{{LabEnvironment.Key}}' -KnownHostsFile '{{LabEnvironment.KnownHosts}}' {{GuideRun.DefaultTopology}} |
-                Update-EtcdCertificateAuthority -Phase TrustBoth -StagingPath '{{staging}}' -Confirm:$false -Verbose 3>$null 4>&1 | ForEach-Object { [Console]::WriteLine("$_") }
+            {{members}} | New-EtcdTopology -SshUser ubuntu -IdentityFile '{{LabEnvironment.Key}}' `
+                -KnownHostsFile '{{LabEnvironment.KnownHosts}}' {{GuideRun.DefaultTopology}} |
+                Update-EtcdCertificateAuthority -Phase TrustBoth -StagingPath '{{staging}}' -Confirm:$false -Verbose 3>$null 4>&1 |
+                ForEach-Object { [Console]::WriteLine("$_") }
 
             """);
         using Process process = Pwsh.Start("-File", script);

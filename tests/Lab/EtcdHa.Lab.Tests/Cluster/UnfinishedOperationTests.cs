@@ -42,7 +42,8 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
 
         // One slow host keeps the restore from recording its new token before the kill arrives.
         using (Hosts[1].Inject(
-            """printf '#!/bin/sh\n[ ! -e /var/lib/etcd/restore/started ] || sleep 4\nexec /usr/bin/sync "$@"\n' | install /dev/stdin /usr/local/bin/sync""",
+            """printf '#!/bin/sh\n[ ! -e /var/lib/etcd/restore/started ] || sleep 4\nexec /usr/bin/sync "$@"\n' """
+            + """| install /dev/stdin /usr/local/bin/sync""",
             "rm -f /usr/local/bin/sync"))
         {
             folder.RunAndKill(Restore, Hosts[1], "[ -e /var/lib/etcd/restore/started ]");

@@ -71,9 +71,11 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     public void A_cluster_that_was_bootstrapped_with_another_token_gives_a_warning()
     {
         ScriptResult result = Run("""
-            $other = $topology.Members | New-EtcdTopology -KubernetesVersion $topology.KubernetesVersion -ImageTag $topology.ImageTag -InitialClusterToken another
+            $other = $topology.Members |
+                New-EtcdTopology -KubernetesVersion $topology.KubernetesVersion -ImageTag $topology.ImageTag -InitialClusterToken another
             $pki = "$staging/$($topology.Members[0])/pki/etcd"
-            $other | Test-EtcdClusterHealth -CaPath $pki/ca.crt -CertificatePath $pki/healthcheck-client.crt -KeyPath $pki/healthcheck-client.key
+            $other |
+                Test-EtcdClusterHealth -CaPath $pki/ca.crt -CertificatePath $pki/healthcheck-client.crt -KeyPath $pki/healthcheck-client.key
             """).RequireNoErrors();
 
         string[] warnings = [.. result.Warnings.Where(

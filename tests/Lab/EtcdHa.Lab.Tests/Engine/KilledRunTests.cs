@@ -50,7 +50,8 @@ public sealed class KilledRunTests(OwnClusters clusters)
 
         // The run cannot end before it is killed: it waits for this host.
         using IDisposable slow = first.Inject(
-            """printf '#!/bin/sh\ncase $* in *etcd.yaml*) sleep 3 ;; esac\nexec /usr/bin/mv "$@"\n' | install /dev/stdin /usr/local/bin/mv""",
+            """printf '#!/bin/sh\ncase $* in *etcd.yaml*) sleep 3 ;; esac\nexec /usr/bin/mv "$@"\n' """
+            + """| install /dev/stdin /usr/local/bin/mv""",
             "rm -f /usr/local/bin/mv");
         folder.RunAndKill(Install, first, "test -e /etc/kubernetes/pki/etcd/server.crt");
         return folder.Copy("-other");

@@ -85,7 +85,8 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
             $say = @{ Verbose = $true; Debug = $true }
             $with = $say + @{ KeyPassphrase = $passphrase; SudoPassword = $sudo }
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY @say
-            $settings = @{ SshUser = 'operator'; KnownHostsFile = $knownHosts; KubernetesVersion = $lab.KubernetesVersion; ImageTag = $lab.ImageTag; KeyAlgorithm = 'ECDSA-P256'; InitialClusterToken = 'secrets' }
+            $settings = @{ SshUser = 'operator'; KnownHostsFile = $knownHosts; KubernetesVersion = $lab.KubernetesVersion
+                ImageTag = $lab.ImageTag; KeyAlgorithm = 'ECDSA-P256'; InitialClusterToken = 'secrets' }
             $members = $hosts | New-EtcdMember
             $members | New-EtcdTopology @settings | ForEach-Object { $byPassword = $_; $_ }
             $members | New-EtcdTopology @settings -IdentityFile $key | ForEach-Object { $topology = $_; $_ }
@@ -95,7 +96,8 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     private void RunGuideSteps() => RunAndRecord("""
         $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency @with
         $topology | Install-EtcdKubeletService @with
-        $topology | New-EtcdKubeadmConfig -StagingPath $staging @say | New-EtcdCertificateAuthority @say | New-EtcdCertificateSet @say | ForEach-Object { $topology = $_.Topology; $_ }
+        $topology | New-EtcdKubeadmConfig -StagingPath $staging @say | New-EtcdCertificateAuthority @say |
+            New-EtcdCertificateSet @say | ForEach-Object { $topology = $_.Topology; $_ }
         $topology | Copy-EtcdMemberFiles -StagingPath $staging @with
         $topology | Test-EtcdMemberFiles -StagingPath $staging @with
         $topology | Install-EtcdStaticPod -StagingPath $staging @with
@@ -110,13 +112,16 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         RunAndRecord("""
             $plan = $topology | Get-EtcdPlan -StagingPath $staging @with
             $plan; $plan.Step
-            $run = $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false -KubeletTimeout 120 -HealthTimeout 240 @with
+            $run = $topology |
+                Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false -KubeletTimeout 120 -HealthTimeout 240 @with
             $run; $run.Phases; $run.Details
             $detailed = $run | Get-EtcdCluster -Detailed -StagingPath $staging @with
-            $detailed; 'Html', 'Json' | ForEach-Object { $detailed | Export-EtcdStatus -Format $_ -Path "$work/report.$($_.ToLower())" -PassThru }
+            $detailed
+            'Html', 'Json' | ForEach-Object { $detailed | Export-EtcdStatus -Format $_ -Path "$work/report.$($_.ToLower())" -PassThru }
             $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false @with
             $byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $login -SudoPassword $sudo @say
-            $topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget "operator@$($hosts[2].Address)" -CertificatesDirectory /etc/control-plane @with
+            $topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget "operator@$($hosts[2].Address)" `
+                -CertificatesDirectory /etc/control-plane @with
             """);
     }
 

@@ -16,7 +16,8 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         // Restart sshd, because a reload returns before sshd listens again.
         using IDisposable slow = Host.Inject("""
             printf '#!/bin/sh\nexec sleep 647\n' > /usr/local/bin/lab-keys; chmod 0755 /usr/local/bin/lab-keys
-            printf 'AuthorizedKeysCommand /usr/local/bin/lab-keys\nAuthorizedKeysCommandUser root\nMatch User operator\nAuthorizedKeysFile none\n' > /etc/ssh/sshd_config.d/zz-lab-test.conf
+            printf '%s\n' 'AuthorizedKeysCommand /usr/local/bin/lab-keys' 'AuthorizedKeysCommandUser root' \
+                'Match User operator' 'AuthorizedKeysFile none' > /etc/ssh/sshd_config.d/zz-lab-test.conf
             systemctl restart ssh
             """,
             "rm -f /etc/ssh/sshd_config.d/zz-lab-test.conf /usr/local/bin/lab-keys; systemctl restart ssh; pkill -f '^sleep 647' || :");

@@ -90,7 +90,8 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         using IDisposable interrupted = Hosts[1].Inject(
             """
             mkdir -p /var/lib/etcdha/runs
-            printf 'run|what-if\nowner|ada@elsewhere\npid|1\ncommand|Install-EtcdCluster\nsince|1795000000\nstep|1795000001|place files\n' > /var/lib/etcdha/run
+            printf 'run|what-if\nowner|ada@elsewhere\npid|1\ncommand|Install-EtcdCluster\nsince|1795000000\nstep|1795000001|place files\n' \
+                > /var/lib/etcdha/run
             """,
             "rm -f /var/lib/etcdha/runs/what-if");
         string here = WorkstationState();

@@ -181,7 +181,9 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         var cluster = new HandBuiltCluster(clusters);
         cluster.ShareCa();
         cluster.Stop(HandBuiltCluster.OpenSsl + $"""
-            for file in etcd/server etcd/peer etcd/healthcheck-client apiserver-etcd-client; do issue $file /CN=$(hostname) IP:$ip /run/ca 0; done
+            for file in etcd/server etcd/peer etcd/healthcheck-client apiserver-etcd-client; do
+                issue $file /CN=$(hostname) IP:$ip /run/ca 0
+            done
             [ $ip = 10.0.0.8 ] || mv $m {MemberData.Manifest}
             """);
         using IDisposable dead = Faults.WithoutRoute(cluster.Hosts[2]);

@@ -17,7 +17,8 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
         case $1 in
             version) echo v1.33.13 ;;
             config) echo registry.k8s.io/pause:3.99; echo "registry.k8s.io/etcd:3.9.1-0" ;;
-            init) cp "${5#--config=}" /run/lab-kubeadm/config; umask 077; cat /run/lab-kubeadm/etcd.yaml > {{Manifest}}; echo '[etcd] Creating static Pod manifest' ;;
+            init) cp "${5#--config=}" /run/lab-kubeadm/config; umask 077; cat /run/lab-kubeadm/etcd.yaml > {{Manifest}}
+                echo '[etcd] Creating static Pod manifest' ;;
         esac
         END
         chmod 0755 /usr/local/bin/kubeadm

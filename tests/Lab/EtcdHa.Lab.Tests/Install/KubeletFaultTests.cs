@@ -39,7 +39,8 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
     public void A_later_drop_in_that_overrides_the_EtcdHa_drop_in_is_an_error()
     {
         using (Host.Inject($"""
-            printf '[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --pod-manifest-path=/etc/kubernetes/manifests\n' > {DropIns}/99-broken.conf
+            printf '[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --pod-manifest-path=/etc/kubernetes/manifests\n' \
+                > {DropIns}/99-broken.conf
             systemctl daemon-reload
             systemctl restart kubelet
             """, Undo))

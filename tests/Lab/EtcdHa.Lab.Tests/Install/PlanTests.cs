@@ -140,7 +140,8 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         _session.Set("knownHosts", LabEnvironment.KnownHosts);
         _session.Run($$"""
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
-            $topology = $hosts | New-EtcdMember | New-EtcdTopology -SshUser ubuntu -IdentityFile $key -KnownHostsFile $knownHosts {{GuideRun.DefaultTopology}}
+            $topology = $hosts | New-EtcdMember |
+                New-EtcdTopology -SshUser ubuntu -IdentityFile $key -KnownHostsFile $knownHosts {{GuideRun.DefaultTopology}}
             """).RequireNoErrors();
         return hosts;
     }

@@ -64,7 +64,8 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
 
     // Every installed file with its owner, mode and hash. Files written after the first build have the cluster state "existing".
     private static string Contents(LabHost host) => host.Root("""
-        find /etc/kubernetes /etc/systemd/system/kubelet.service.d /home/ubuntu/kubeadmcfg.yaml -type f -printf '%p %m %u:%g ' -exec sh -c 'sed s/existing/new/ "$1" | sha256sum' - {} \; | sort
+        find /etc/kubernetes /etc/systemd/system/kubelet.service.d /home/ubuntu/kubeadmcfg.yaml -type f -printf '%p %m %u:%g ' \
+            -exec sh -c 'sed s/existing/new/ "$1" | sha256sum' - {} \; | sort
         """);
 
     private static T Eventually<T>(Func<T> query, Func<T, bool> isAccepted)

@@ -19,7 +19,10 @@ internal static class ApiServer
             esac
         done
         case $servers in *"$(cat /run/apiserver-refuses)"*) exit 1 ;; esac
-        reaches() { for url; do ! curl -fsS --max-time 3 --cacert "$ca" --cert "$certificate" --key "$key" "$url/health" || return 0; done; false; }
+        reaches() {
+            for url; do ! curl -fsS --max-time 3 --cacert "$ca" --cert "$certificate" --key "$key" "$url/health" || return 0; done
+            false
+        }
         reaches $(echo "$servers" | tr , ' ') || exit 1
         mkdir -p /run/apiserver && cd /run/apiserver && echo ok > readyz
         trap 'kill $!; exit' TERM
@@ -41,7 +44,9 @@ internal static class ApiServer
         """;
 
     private const string ConfigMap =
-        """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"kubeadm-config","namespace":"kube-system","resourceVersion":"7"},"data":{"ClusterConfiguration":"apiVersion: kubeadm.k8s.io/v1beta4\netcd:\n  external:\n    caFile: /etc/kubernetes/pki/etcd/ca.crt\n    endpoints:\n    - OLD\n    keyFile: /key\nkind: ClusterConfiguration\n"}}""";
+        """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"kubeadm-config","namespace":"kube-system","resourceVersion":"7"}"""
+        + ""","data":{"ClusterConfiguration":"apiVersion: kubeadm.k8s.io/v1beta4\netcd:\n  external:\n    """
+        + """caFile: /etc/kubernetes/pki/etcd/ca.crt\n    endpoints:\n    - OLD\n    keyFile: /key\nkind: ClusterConfiguration\n"}}""";
 
     /// <summary>Starts the API server on a member's host, with that member as its etcd.</summary>
     public static IDisposable Run(LabHost host) => Run(host, $"https://{host.Address}:2379");

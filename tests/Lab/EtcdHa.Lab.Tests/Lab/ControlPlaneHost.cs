@@ -39,7 +39,8 @@ internal static class ControlPlaneHost
             {Prepare}
             cd /etc/kubernetes
             echo '{files}' | base64 -d | tar -xz
-            sed -i 's#--etcd-servers=.*#--etcd-servers=https://{host.Address}:2379#; s/{original.Address}/{host.Address}/' kube-apiserver.yaml
+            sed -i 's#--etcd-servers=.*#--etcd-servers=https://{host.Address}:2379#; s/{original.Address}/{host.Address}/' \
+                kube-apiserver.yaml
             mv kube-apiserver.yaml manifests/
             until kubectl --kubeconfig admin.conf --server https://{host.Address}:6443 --tls-server-name kubernetes get --raw /readyz; do
                 sleep 1

@@ -57,7 +57,8 @@ internal static class Faults
     public static IDisposable SecondEtcd(LabHost host, string imageTag) => host.Inject(
         $"""
         podman run -d --name second-etcd --network host registry.k8s.io/etcd:{imageTag} etcd --name second --data-dir /tmp/second \
-            --listen-client-urls http://127.0.0.1:9379 --advertise-client-urls http://127.0.0.1:9379 --listen-peer-urls http://127.0.0.1:9380 >/dev/null
+            --listen-client-urls http://127.0.0.1:9379 --advertise-client-urls http://127.0.0.1:9379 \
+            --listen-peer-urls http://127.0.0.1:9380 >/dev/null
         """,
         "podman rm --force --time 0 second-etcd >/dev/null");
 
@@ -67,7 +68,8 @@ internal static class Faults
         const string Pair = "/etc/kubernetes/pki/etcd/healthcheck-client";
         return from.Inject(
             $"""
-            systemd-run --unit=other-client sh -c 'sleep 900 | openssl s_client -quiet -connect {to.Address}:2379 -cert {Pair}.crt -key {Pair}.key'
+            systemd-run --unit=other-client \
+                sh -c 'sleep 900 | openssl s_client -quiet -connect {to.Address}:2379 -cert {Pair}.crt -key {Pair}.key'
             for try in $(seq 50); do if grep -q ':094B 01 ' /proc/net/tcp; then exit 0; fi; sleep 0.1; done
             exit 1
             """,

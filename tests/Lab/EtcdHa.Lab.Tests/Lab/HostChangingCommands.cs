@@ -95,7 +95,8 @@ internal static class HostChangingCommands
     }
 
     private static string State(LabHost host) => host.Root("""
-        find /etc/kubernetes /etc/systemd/system/kubelet.service.d /home/ubuntu/kubeadmcfg.yaml -type f -exec sha256sum {} + 2>/dev/null | sort
+        find /etc/kubernetes /etc/systemd/system/kubelet.service.d /home/ubuntu/kubeadmcfg.yaml -type f \
+            -exec sha256sum {} + 2>/dev/null | sort
         stat -c %i /var/lib/etcd/member 2>/dev/null || :
         pgrep -x etcd || :
         """);

@@ -55,7 +55,8 @@ internal static class KubeadmGuideCluster
     private const string Certificates = """
         make() {
             openssl req -newkey rsa:2048 -nodes -subj "$2" -keyout "$1.key" -out request 2>/dev/null
-            printf 'keyUsage=critical,digitalSignature,keyEncipherment\nextendedKeyUsage=%s\n%s\n' "$3" "${4:+subjectAltName=$4}" > extensions
+            printf 'keyUsage=critical,digitalSignature,keyEncipherment\nextendedKeyUsage=%s\n%s\n' "$3" "${4:+subjectAltName=$4}" \
+                > extensions
             openssl x509 -req -in request -CA ca.crt -CAkey ca.key -CAcreateserial -days 365 -extfile extensions -out "$1.crt" 2>/dev/null
         }
         umask 077
@@ -107,7 +108,8 @@ internal static class KubeadmGuideCluster
             mkdir -p /etc/kubernetes
             mv pki /etc/kubernetes/
             cat > kubeadmcfg.yaml <<'END'
-            {{Of(host, golden, "config.yaml").Replace("    local:\n", $"    local:\n        imageTag: {image.Lab}\n", StringComparison.Ordinal)}}END
+            {{Of(host, golden, "config.yaml")
+                .Replace("    local:\n", $"    local:\n        imageTag: {image.Lab}\n", StringComparison.Ordinal)}}END
             chown ubuntu:ubuntu kubeadmcfg.yaml
             mkdir -p -m 0700 /var/lib/etcd /etc/kubernetes/manifests
             umask 077
@@ -118,8 +120,9 @@ internal static class KubeadmGuideCluster
         foreach (LabHost host in hosts)
         {
             host.Root($"""
-                until podman exec -e ETCDCTL_API=3 etcd-etcd etcdctl --endpoints=https://{host.Address}:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt \
-                    --cert=/etc/kubernetes/pki/etcd/peer.crt --key=/etc/kubernetes/pki/etcd/peer.key endpoint health >/dev/null 2>&1
+                until podman exec -e ETCDCTL_API=3 etcd-etcd etcdctl --endpoints=https://{host.Address}:2379 \
+                    --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/peer.crt \
+                    --key=/etc/kubernetes/pki/etcd/peer.key endpoint health >/dev/null 2>&1
                 do sleep 0.2; done
                 """);
         }

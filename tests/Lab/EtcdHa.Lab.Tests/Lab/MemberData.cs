@@ -8,7 +8,10 @@ internal static class MemberData
     /// <summary>Runs a shell script on the host, in which <c>ctl</c> is etcdctl for the host's member.</summary>
     public static string Ctl(this LabHost host, string script) => host.Root($$"""
         pki=/etc/kubernetes/pki/etcd
-        ctl() { podman exec -i etcd-etcd etcdctl --cacert=$pki/ca.crt --cert=$pki/peer.crt --key=$pki/peer.key --endpoints=https://{{host.Address}}:2379 "$@"; }
+        ctl() {
+            podman exec -i etcd-etcd etcdctl --cacert=$pki/ca.crt --cert=$pki/peer.crt --key=$pki/peer.key \
+                --endpoints=https://{{host.Address}}:2379 "$@"
+        }
         main() {
         {{script}}
         }

@@ -17,15 +17,16 @@ internal sealed class S3Server : IDisposable
     private S3Server()
     {
         File.WriteAllText(_folder + "/s3.json", $$"""
-            {"identities": [{"name": "etcd", "credentials": [{"accessKey": "etcd", "secretKey": "{{Secret}}"}], "actions": ["Admin", "Read", "Write", "List"]}]}
+            {"identities": [{"name": "etcd", "credentials": [{"accessKey": "etcd", "secretKey": "{{Secret}}"}],
+                "actions": ["Admin", "Read", "Write", "List"]}]}
             """);
 
         // SeaweedFS puts sockets with fixed names into /tmp. With a /tmp of its own, it does not reach the server of another lab.
         _server = Process.Start(new ProcessStartInfo("unshare", ["--mount", "sh", "-ec", $"""
             mount --bind . /tmp
             cd /tmp
-            exec {Programs}/weed -logtostderr server -dir=. -ip=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=64 -volume.max=100 \
-                -volume.minFreeSpace=0 -s3 -s3.config=s3.json -s3.ip.bind=10.0.0.1 -s3.port.iceberg=0 \
+            exec {Programs}/weed -logtostderr server -dir=. -ip=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=64 \
+                -volume.max=100 -volume.minFreeSpace=0 -s3 -s3.config=s3.json -s3.ip.bind=10.0.0.1 -s3.port.iceberg=0 \
                 -s3.localSocket=s3.sock -filer.localSocket=filer.sock > log 2>&1 < /dev/null
             """])
         { WorkingDirectory = _folder.FullName })!;

@@ -12,7 +12,8 @@ internal sealed class StackedCluster : IDisposable
     public const string External = "https://10.0.0.8:2379,https://10.0.0.9:2379,https://10.0.0.10:2379";
 
     private const string ConfigMap =
-        """{"metadata":{"resourceVersion":"7"},"data":{"ClusterConfiguration":"apiVersion: kubeadm.k8s.io/v1beta4\netcd:\n  local:\n    dataDir: /var/lib/etcd\nkind: ClusterConfiguration\n"}}""";
+        """{"metadata":{"resourceVersion":"7"},"data":{"ClusterConfiguration":"apiVersion: kubeadm.k8s.io/v1beta4\n"""
+        + """etcd:\n  local:\n    dataDir: /var/lib/etcd\nkind: ClusterConfiguration\n"}}""";
 
     private readonly IDisposable[] _apiServers;
 

@@ -108,7 +108,9 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     {
         using IDisposable stale = Host.Inject($"""
             mkdir -p /var/lib/etcd
-            podman run -d --name stale --network host -v /var/lib/etcd:/data {Image} etcd --name infra1 --data-dir /data --listen-client-urls http://127.0.0.1:9379 --advertise-client-urls http://127.0.0.1:9379 --listen-peer-urls http://127.0.0.1:9380 >/dev/null
+            podman run -d --name stale --network host -v /var/lib/etcd:/data {Image} etcd --name infra1 --data-dir /data \
+                --listen-client-urls http://127.0.0.1:9379 --advertise-client-urls http://127.0.0.1:9379 \
+                --listen-peer-urls http://127.0.0.1:9380 >/dev/null
             for i in $(seq 50); do [ -e /var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal ] && break; sleep 0.1; done
             podman rm -f -t 5 stale >/dev/null
             """, "podman rm -f -t 0 stale >/dev/null 2>&1; rm -rf /var/lib/etcd");

@@ -67,7 +67,8 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[0].Root($"""
             echo {Convert.ToBase64String(File.ReadAllBytes(snapshot))} | base64 -d > /var/lib/etcd/s.db
             podman exec etcd-etcd etcdutl snapshot restore /var/lib/etcd/s.db --data-dir /var/lib/etcd/new --name t0 --bump-revision 1000 \
-                --mark-compacted --initial-cluster t0=https://{hosts[0].Address}:2380 --initial-advertise-peer-urls https://{hosts[0].Address}:2380
+                --mark-compacted --initial-cluster t0=https://{hosts[0].Address}:2380 \
+                --initial-advertise-peer-urls https://{hosts[0].Address}:2380
             """);
         MemberData.WhileStopped([hosts[0]], "cd /var/lib/etcd; rm -r member; mv new/member .; rm -r new s.db");
         hosts[0].Ctl("for try in $(seq 200); do ctl put test 1 && exit; sleep 0.3; done; exit 1");

@@ -77,7 +77,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         string script = staging + ".ps1";
         File.WriteAllText(script, $$"""
             Import-Module '{{BuiltModule.Manifest}}'
-            Import-EtcdTopology '{{staging}}/topology.yaml' | Restore-EtcdCluster -SnapshotPath '{{staging}}.db' -ClusterName 'infra0,infra1,infra2' -StagingPath '{{staging}}' -ThrottleLimit 1 -Confirm:$false
+            Import-EtcdTopology '{{staging}}/topology.yaml' | Restore-EtcdCluster -SnapshotPath '{{staging}}.db' `
+                -ClusterName 'infra0,infra1,infra2' -StagingPath '{{staging}}' -ThrottleLimit 1 -Confirm:$false
             """);
         using (Process killed = Pwsh.Start("-File", script))
         {
@@ -188,7 +189,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     {
         _hosts[0].Root($$"""
             cd /etc/kubernetes/pki/etcd
-            curl -fsS --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key -d '{"action": 1, "alarm": 1, "memberID": 1}' https://{{_hosts[0].Address}}:2379/v3/maintenance/alarm
+            curl -fsS --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key \
+                -d '{"action": 1, "alarm": 1, "memberID": 1}' https://{{_hosts[0].Address}}:2379/v3/maintenance/alarm
             """);
         Assert.Contains("NOSPACE", Etcdctl(topology, "alarm list"), StringComparison.Ordinal);
     }

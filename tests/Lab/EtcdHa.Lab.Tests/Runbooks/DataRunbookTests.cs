@@ -89,6 +89,8 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
     }
 
     private static string WriteUntilAlarm(string key) => $"""
-        while head -c 500000 /dev/zero | tr '\0' x | ctl put {key} >/dev/null 2>&1 || ! ctl alarm list | grep -q NOSPACE; do i=$((i + 1)); done
+        while head -c 500000 /dev/zero | tr '\0' x | ctl put {key} >/dev/null 2>&1 || ! ctl alarm list | grep -q NOSPACE; do
+            i=$((i + 1))
+        done
         """;
 }

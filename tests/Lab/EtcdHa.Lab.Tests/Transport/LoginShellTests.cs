@@ -11,7 +11,10 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     {
         using (Host.Inject("""
             cp -a /home/ubuntu/.bashrc /run/lab-bashrc
-            { echo 'echo "Welcome to infra1! path|file|root:root|600"; printf "no line end"; echo "a warning" >&2; cd /tmp'; cat /run/lab-bashrc; } > /home/ubuntu/.bashrc
+            {
+                echo 'echo "Welcome to infra1! path|file|root:root|600"; printf "no line end"; echo "a warning" >&2; cd /tmp'
+                cat /run/lab-bashrc
+            } > /home/ubuntu/.bashrc
             """, "cat /run/lab-bashrc > /home/ubuntu/.bashrc; touch -r /run/lab-bashrc /home/ubuntu/.bashrc; rm /run/lab-bashrc"))
         {
             Assert.Contains("Welcome", Host.Root("true"), StringComparison.Ordinal);
@@ -28,7 +31,9 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
             #!/bin/bash
             [ "$1" = -c ] || exit 64
             outside=$(sed "s/'[^']*'//g" <<< "$2")
-            case $outside in *'$'* | *'`'* | *'<'* | *'>'* | *'&'* | *'|'* | *';'* | *'('*) echo "oddsh: syntax error: $2" >&2; exit 2 ;; esac
+            case $outside in *'$'* | *'`'* | *'<'* | *'>'* | *'&'* | *'|'* | *';'* | *'('*)
+                echo "oddsh: syntax error: $2" >&2; exit 2 ;;
+            esac
             echo 'odd shell at your service'
             exec /bin/bash -c "$2"
             END
@@ -48,7 +53,10 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
         const string File = "/etc/kubernetes/pki/apiserver-etcd-client";
         using (Host.Inject($$"""
             cp -a /home/ubuntu/.bashrc /run/lab-bashrc
-            { echo 'umask {{umask}}; export LANG=de_DE.UTF-8 LC_ALL=tr_TR.UTF-8 LANGUAGE=fr POSIXLY_CORRECT=1 IFS=/'; cat /run/lab-bashrc; } > /home/ubuntu/.bashrc
+            {
+                echo 'umask {{umask}}; export LANG=de_DE.UTF-8 LC_ALL=tr_TR.UTF-8 LANGUAGE=fr POSIXLY_CORRECT=1 IFS=/'
+                cat /run/lab-bashrc
+            } > /home/ubuntu/.bashrc
             rm {{File}}.crt {{File}}.key
             """, "cat /run/lab-bashrc > /home/ubuntu/.bashrc; touch -r /run/lab-bashrc /home/ubuntu/.bashrc; rm /run/lab-bashrc"))
         {

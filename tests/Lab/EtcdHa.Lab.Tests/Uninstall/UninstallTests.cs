@@ -58,7 +58,8 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         _session.Set(
             "topology", _session.Get<EtcdTopology>("topology").Single() with { InitialClusterToken = null, IsTokenGenerated = true });
         _session.Run("""
-            $files = $topology | Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath $staging | New-EtcdCertificateSet | Copy-EtcdMemberFiles
+            $files = $topology | Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath $staging |
+                New-EtcdCertificateSet | Copy-EtcdMemberFiles
             """).RequireNoErrors();
 
         ScriptResult refused = _session.Run("$files | Install-EtcdStaticPod");

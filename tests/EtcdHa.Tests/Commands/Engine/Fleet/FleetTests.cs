@@ -36,7 +36,8 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
 {
     private const string Clusters = """
         1..4 | ForEach-Object { [pscustomobject] @{ StagingPath = "s$_"
-            Topology = New-EtcdMember "c$_" "192.0.2.$_" -SshTarget "127.0.0.1:$_" | New-EtcdTopology -InitialClusterToken "t$_" -WarningAction SilentlyContinue } }
+            Topology = New-EtcdMember "c$_" "192.0.2.$_" -SshTarget "127.0.0.1:$_" |
+                New-EtcdTopology -InitialClusterToken "t$_" -WarningAction SilentlyContinue } }
         """;
 
     private const string Command = Clusters + " | Invoke-Fleet -Work $work ";
