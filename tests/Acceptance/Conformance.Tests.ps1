@@ -21,12 +21,12 @@ AfterAll {
 Describe 'Should -BeEtcdConformant' {
     BeforeEach { Assert-InsideLab }
 
-    It 'holds for a cluster that was just installed' {
+    It 'passes for a cluster that was just installed' {
         $run.Outcome | Should -Be 'Completed'
         $topology | Should -BeEtcdConformant -StagingPath $staging
     }
 
-    It 'names every difference of one that drifted, and holds again once it was mended' {
+    It 'fails with every difference after drift, and passes after the drift is fixed' {
         Invoke-Lab ssh $first 'sudo chmod 644 /etc/kubernetes/pki/etcd/server.key && sudo touch /etc/kubernetes/manifests/etcd.yaml.bak'
         try {
             $topology | Should -Not -BeEtcdConformant -StagingPath $staging
@@ -41,11 +41,11 @@ Describe 'Should -BeEtcdConformant' {
     }
 }
 
-Describe 'The tests that come with the module' {
+Describe 'The tests that ship with the module' {
     BeforeEach { Assert-InsideLab }
 
     # A nested Pester run needs its own process. The package and the checkout have these tests in different folders.
-    It 'pass on a cluster that is right' {
+    It 'pass on a healthy cluster that matches its topology' {
         $script = Join-Path $TestDrive 'cluster.ps1'
         Set-Content $script @'
 param($pester, $tests, $staging)

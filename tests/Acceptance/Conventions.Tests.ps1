@@ -11,8 +11,8 @@ BeforeAll {
 
 AfterAll { Set-Location $PSScriptRoot }
 
-Describe 'Arguments' {
-    It 'members are texts, hashtables or rows of a CSV file' {
+Describe 'The cmdlets' {
+    It 'accept members as strings, and from a CSV file through New-EtcdMember' {
         "$($topology.Members)" | Should -Be 'infra0 infra1 infra2'
         $topology.Members[1].Address | Should -Be '10.0.0.7'
         New-EtcdMember infra0 10.0.0.6 -ServerCertSan a.example, b.example | Export-Csv members.csv
@@ -20,7 +20,7 @@ Describe 'Arguments' {
         $read.ServerCertSans | Should -Be 'a.example', 'b.example'
     }
 
-    It 'members are also hashtables, and rows of a CSV file without a step between' {
+    It 'accept members as hashtables or CSV rows, and reject invalid ones' {
         $with = New-EtcdTopology @{ Name = 'infra0'; Address = '10.0.0.6'; SshTarget = @{ HostName = 'a.example'; Port = 2222 } }, infra1=10.0.0.7
         "$($with.Members)" | Should -Be 'infra0 infra1'
         "$($with.Members[0].SshTarget)" | Should -Be 'a.example:2222'
@@ -34,7 +34,7 @@ Describe 'Arguments' {
         { New-EtcdTopology @{ Name = 'infra0'; Address = 'no address' } } | Should -Throw "*'no address'*"
     }
 
-    It 'SSH settings are one hashtable, and a setting of its own counts more' {
+    It 'accept SSH settings as a hashtable, which a separate parameter overrides' {
         $with = New-EtcdTopology infra0=10.0.0.6 -Ssh @{ UserName = 'ubuntu'; IdentityFile = './key'; JumpHost = 'bastion'; ConnectTimeout = '10s' } -SshUser ada
         $with.Ssh.UserName | Should -Be 'ada'
         $with.Ssh.IdentityFile | Should -Be (Join-Path $TestDrive key)
@@ -47,44 +47,44 @@ Describe 'Arguments' {
         { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ ConfigFile = 'none' } } | Should -Throw '*ConfigFile*SshTarget*'
     }
 
-    It 'a member without an address is refused with what to write' {
+    It 'reject a member without an address, and show the correct syntax' {
         ({ New-EtcdTopology infra0 } | Should -Throw -ErrorId 'MemberAddressMissing,*' -PassThru).ErrorDetails.RecommendedAction | Should -Match 'infra0=10\.0\.0\.6'
     }
 
-    It 'an error shows its recommended action once, in every PowerShell version' -Tag Core {
+    It 'show the recommended action of an error once, in every PowerShell version' -Tag Core {
         $refusal = { New-EtcdTopology infra0 } | Should -Throw -PassThru
         $ErrorView = 'ConciseView'
         [regex]::Matches(($refusal | Out-String -Width 1000), 'infra0=10\.0\.0\.6').Count | Should -Be 1
     }
 
-    It 'extra arguments are hashtables, or as on a command line' {
+    It 'accept extra arguments as hashtables or in command-line syntax' {
         $with = New-EtcdTopology infra0=10.0.0.6 -ExtraArg @{ 'quota-backend-bytes' = 8GB }, @{ 'pre-vote' = $true }, '--max-wals=7'
         "$($with.ExtraArgs)" | Should -Be 'quota-backend-bytes=8589934592 pre-vote=true max-wals=7'
     }
 
-    It 'a topology is also the path of its file' {
+    It 'accept the path of a topology file as the topology' {
         $topology | Export-EtcdTopology ./etcd.yaml
         (Get-EtcdMemberIdentity ./etcd.yaml).Member.Name | Should -Be 'infra0', 'infra1', 'infra2'
         (Get-Item ./etcd.yaml | Get-EtcdMemberIdentity).Member.Name | Should -Be 'infra0', 'infra1', 'infra2'
     }
 
-    It 'the staging folder lies beside the file' {
+    It 'use the staging folder next to the topology file by default' {
         Push-Location /
         try { (New-EtcdKubeadmConfig (Join-Path $TestDrive etcd.yaml)).StagingPath | Should -Be (@(Join-Path $TestDrive 'etcd-staging') * 3) }
         finally { Pop-Location }
     }
 
-    It 'B45: a topology that came out of Export-Clixml is refused with what to do' {
+    It 'reject a topology from Import-Clixml, and recommend Export-EtcdTopology' {
         $topology | Export-Clixml topology.xml
-        $error1 = { Import-Clixml topology.xml | Get-EtcdMemberIdentity -ErrorAction Stop } | Should -Throw -PassThru
-        "$error1" | Should -Match 'Export-EtcdTopology'
+        $refusal = { Import-Clixml topology.xml | Get-EtcdMemberIdentity -ErrorAction Stop } | Should -Throw -PassThru
+        "$refusal" | Should -Match 'Export-EtcdTopology'
     }
 }
 
-Describe 'Completion' {
+Describe 'Tab completion' {
     BeforeAll { $topology | Export-EtcdTopology ./etcd.yaml }
 
-    It 'knows the members of a topology given by <_>' -ForEach @(
+    It 'offers the members of the topology in <_>' -ForEach @(
         'Test-EtcdMemberFiles -Topology $topology -Member '
         '$topology | Test-EtcdMemberFiles -Member '
         'Import-EtcdTopology ./etcd.yaml | Test-EtcdMemberFiles -Member '
@@ -97,35 +97,35 @@ Describe 'Completion' {
         finally { Remove-Variable topology -Scope Global }
     }
 
-    It 'offers <Wanted> for <Line>' -ForEach @(
-        @{ Line = 'New-EtcdTopology -ExtraArg quota'; Wanted = 'quota-backend-bytes=' }
-        @{ Line = 'New-EtcdTopology -KubernetesVersion v1.33.1 -ImageTag '; Wanted = '3.5.21-0' }
-        @{ Line = 'New-EtcdTopology -ContainerRuntimeEndpoint '; Wanted = 'unix:///run/containerd/containerd.sock' }
-        @{ Line = 'Test-EtcdClusterHealth ./etcd.yaml -From '; Wanted = '10.0.0.7' }
-        @{ Line = 'Get-EtcdSshHostKey -SshTarget 10.'; Wanted = '10.0.0.8' }
-        @{ Line = 'New-EtcdTopology -KeyAlgorithm '; Wanted = 'EcdsaP256' }
-        @{ Line = 'New-EtcdTopology -HostKeyPolicy '; Wanted = 'AcceptNew' }
+    It 'offers <Expected> for <Line>' -ForEach @(
+        @{ Line = 'New-EtcdTopology -ExtraArg quota'; Expected = 'quota-backend-bytes=' }
+        @{ Line = 'New-EtcdTopology -KubernetesVersion v1.33.1 -ImageTag '; Expected = '3.5.21-0' }
+        @{ Line = 'New-EtcdTopology -ContainerRuntimeEndpoint '; Expected = 'unix:///run/containerd/containerd.sock' }
+        @{ Line = 'Test-EtcdClusterHealth ./etcd.yaml -From '; Expected = '10.0.0.7' }
+        @{ Line = 'Get-EtcdSshHostKey -SshTarget 10.'; Expected = '10.0.0.8' }
+        @{ Line = 'New-EtcdTopology -KeyAlgorithm '; Expected = 'EcdsaP256' }
+        @{ Line = 'New-EtcdTopology -HostKeyPolicy '; Expected = 'AcceptNew' }
     ) {
-        Get-Completion $Line | Should -Contain $Wanted
+        Get-Completion $Line | Should -Contain $Expected
     }
 
-    It 'tells what a Kubernetes version brings' {
+    It 'shows the etcd version and the kubeadm API version of a Kubernetes version' {
         (TabExpansion2 'New-EtcdTopology -KubernetesVersion 1.36').CompletionMatches[0].ToolTip | Should -Match 'etcd 3\.6\.8.*v1beta4'
     }
 }
 
-Describe 'Objects' {
-    It 'rows are found by a member''s name' {
+Describe 'Output' {
+    It 'rows can be filtered by member name' {
         $topology | Get-EtcdMemberIdentity | Where-Object Member -EQ infra1 | Should -HaveCount 1
         $topology | Get-EtcdMemberIdentity | Where-Object Member -EQ INFRA9 | Should -BeNullOrEmpty
     }
 
-    It 'lists are texts in CSV' {
+    It 'lists are joined with semicolons in CSV' {
         $row = $topology | New-EtcdCertificateSet | ForEach-Object Certificates | ConvertTo-Csv | ConvertFrom-Csv | Where-Object Name -EQ etcd/server | Select-Object -First 1
         $row.SubjectAlternativeName | Should -Match '^infra0;localhost;10\.0\.0\.6'
     }
 
-    It 'shows with -WhatIf which secrets a staging folder has' {
+    It 'Remove-EtcdStaging -WhatIf lists the keys in each staging folder' {
         $topology | New-EtcdKubeadmConfig -StagingPath ./one | New-EtcdCertificateSet | Out-Null
         $topology | New-EtcdKubeadmConfig -StagingPath ./two | Out-Null
         Remove-EtcdStaging ./one -KeepCaKey -Confirm:$false
@@ -136,12 +136,12 @@ Describe 'Objects' {
         "$((Get-EtcdMemberIdentity ./one/topology.yaml).Member)" | Should -Be 'infra0 infra1 infra2'
     }
 
-    It 'a file that was written is as Get-Item gives it' {
+    It 'a written file has the same PSPath as the result of Get-Item' {
         $file = $topology | Export-EtcdTopology ./written.yaml -PassThru
         $file.PSPath | Should -Be (Get-Item ./written.yaml).PSPath
     }
 
-    It 'what came out of Export-Clixml can be read' {
+    It 'objects are still readable after Export-Clixml and Import-Clixml' {
         $topology | Export-Clixml topology.xml
         $shown = Import-Clixml topology.xml | Out-String
         $shown | Should -Match 'KubernetesVersion +: v1\.36\.3'
@@ -150,14 +150,14 @@ Describe 'Objects' {
         Import-Clixml rows.xml | Out-String | Should -Match 'infra0 +[0-9a-f]+ '
     }
 
-    It 'a property that was changed by hand is checked before anything is made of it' {
+    It 'a topology that the user has modified is validated before any file is written' {
         $changed = New-EtcdTopology infra0=10.0.0.6 -WarningAction Ignore
         $changed.Members[0].Address = 'nonsense'
         { $changed | New-EtcdKubeadmConfig -StagingPath ./changed } | Should -Throw "*'nonsense'*"
         './changed' | Should -Not -Exist
     }
 
-    It 'names that lists had before are found' {
+    It 'the singular name of a list is not listed as a property' {
         $topology.ExtraArg.Count | Should -Be 0
         $topology.psobject.Properties.Name | Should -Not -Contain 'ExtraArg'
     }

@@ -23,7 +23,7 @@ Describe 'Help of <_>' -ForEach $cmdlets {
         $help.Examples.Example | ForEach-Object { $_.Remarks.Text -join '' | Should -Not -BeNullOrEmpty }
     }
 
-    It 'has examples whose every parameter is known' {
+    It 'has examples that use only existing parameters' {
         foreach ($code in $help.Examples.Example.Code) {
             $wrong = $null
             $parsed = [Management.Automation.Language.Parser]::ParseInput($code, [ref] $null, [ref] $wrong)

@@ -16,7 +16,7 @@ AfterAll {
     if ($staging -and (Test-Path $staging)) { Remove-Item $staging -Recurse -Force }
 }
 
-Describe 'The documented procedure' {
+Describe 'The kubeadm guide' {
     BeforeEach { Assert-InsideLab }
 
     Context 'with -WhatIf' {
@@ -35,8 +35,8 @@ Describe 'The documented procedure' {
         }
     }
 
-    Context 'before anything is touched' {
-        It 'looks at every host, a row a check' {
+    Context 'before the installation' {
+        It 'Test-EtcdHost checks every host, and returns one row for each check' {
             $rows = $topology | Test-EtcdHost -Detailed -StagingPath $staging -SkipDiskLatency
             $rows | Should -BeOfType EtcdHa.EtcdHostCheck
             $rows.Member.Name | Sort-Object -Unique | Should -Be $first, $second, $third
@@ -46,7 +46,7 @@ Describe 'The documented procedure' {
             $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency -Quiet | Should -BeTrue
         }
 
-        It 'shows as a plan what will change, without a secret' {
+        It 'Get-EtcdPlan lists the changes, and shows no private key' {
             $plan = $topology | Get-EtcdPlan -StagingPath $staging -WarningAction SilentlyContinue
             $plan.IsEmpty | Should -BeFalse
             $plan.Steps.Number | Should -Be (1..$plan.Steps.Count)
@@ -61,14 +61,14 @@ Describe 'The documented procedure' {
     }
 
     Context 'step by step' -Tag Core {
-        It 'makes the kubelet a service manager on every host' {
+        It 'configures the kubelet as the service manager on every host' {
             $services = $topology | Install-EtcdKubeletService
             $services.Member.Name | Sort-Object | Should -Be $first, $second, $third
             $services.ActiveState | Sort-Object -Unique | Should -Be 'active'
             $services | Should -BeOfType EtcdHa.EtcdKubeletService
         }
 
-        It 'writes a kubeadm configuration, a CA and four certificates a member' {
+        It 'creates a CA, and a kubeadm configuration and four certificates for each member' {
             $configs = $topology | New-EtcdKubeadmConfig -StagingPath $staging
             $configs.Path | Should -Exist
             $configs[0].Content | Should -Match 'apiVersion: "?kubeadm.k8s.io/v1beta4'
@@ -79,14 +79,14 @@ Describe 'The documented procedure' {
             $certificates.Certificates.Path | Should -Exist
         }
 
-        It 'copies the files, and the CA''s key to the first host only' {
+        It 'copies the files to every host, and the CA key only to the first host' {
             $copies = $certificates | Copy-EtcdMemberFiles
             ($copies | Where-Object IncludesCaKey).Member.Name | Should -Be $first
             Invoke-Lab ssh $first 'sudo stat -c %a:%U:%G /etc/kubernetes/pki/etcd/ca.key' | Should -Be '600:root:root'
             { Invoke-Lab ssh $second 'sudo test -e /etc/kubernetes/pki/etcd/ca.key' } | Should -Throw
         }
 
-        It 'finds every file of the documented lists right, one row a file' {
+        It 'verifies the files that the guide lists, and returns one row for each file' {
             $rows = $certificates | Test-EtcdMemberFiles
             $rows | Where-Object { -not $_.Passed } | Should -BeNullOrEmpty
             $rows | Group-Object { $_.Member.Name } | Should -HaveCount 3
@@ -102,7 +102,7 @@ Describe 'The documented procedure' {
             $rows | Where-Object IsLeader | Should -HaveCount 1
         }
 
-        It 'gives the same answer through SSH, and as one Boolean' {
+        It 'also reports a healthy cluster with -ThroughSsh and with -Quiet' {
             ($topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh).Healthy | Should -Be $true, $true, $true
             $topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet | Should -BeTrue
         }
@@ -118,7 +118,7 @@ Describe 'The documented procedure' {
             $versions | Sort-Object -Unique | Should -Be $env:ETCDHA_TEST_TLS
         }
 
-        It 'reports the status' {
+        It 'reports the state Ok and three healthy members' {
             $status = $topology | Get-EtcdCluster -StagingPath $staging
             $status.State | Should -Be 'Ok' -Because $status.Reason
             $status.Healthy | Should -Be 3
@@ -132,8 +132,8 @@ Describe 'The documented procedure' {
         }
     }
 
-    Context 'a second time, in one pipeline' {
-        It 'changes nothing' {
+    Context 'after the installation' {
+        It 'a second run of the pipeline changes nothing' {
             $pods = $topology | Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath $staging | New-EtcdCertificateSet |
                 Copy-EtcdMemberFiles | Install-EtcdStaticPod -OutVariable placed
             $pods.Status | Should -Be 'Unchanged', 'Unchanged', 'Unchanged'
@@ -143,7 +143,7 @@ Describe 'The documented procedure' {
             ($topology | Copy-EtcdMemberFiles -StagingPath $staging).Steps.Change | Sort-Object -Unique | Should -Be 'Unchanged'
         }
 
-        It 'has nothing left to plan or to install' {
+        It 'the plan is empty, and Install-EtcdCluster changes nothing' {
             $plan = $topology | Get-EtcdPlan -StagingPath $staging
             $plan.IsEmpty | Should -BeTrue
             ($plan | Out-String).Trim() | Should -BeLike "*$($plan.Summary)*"
@@ -151,7 +151,7 @@ Describe 'The documented procedure' {
             $run.Outcome | Should -Be 'Unchanged'
         }
 
-        It 'writes the evidence into one page, without a key' {
+        It 'the HTML report is self-contained and contains no private key' {
             $page = Join-Path $TestDrive 'report.html'
             $topology | Get-EtcdCluster -Detailed -StagingPath $staging | Export-EtcdStatus -Format Html -Path $page
             $html = Get-Content $page -Raw
@@ -161,7 +161,7 @@ Describe 'The documented procedure' {
             $html | Should -Not -Match '<(script|link)[^>]*(src|href)='
         }
 
-        It 'works the same from a topology file' {
+        It 'the health test passes with an exported and imported topology' {
             $file = Join-Path $staging 'etcd.yaml'
             $topology | Export-EtcdTopology $file
             $health = Import-EtcdTopology $file | Test-EtcdClusterHealth -StagingPath $staging
@@ -169,8 +169,8 @@ Describe 'The documented procedure' {
         }
     }
 
-    Context 'with a wrong file on a host' {
-        It 'says which and why, and mends it' {
+    Context 'with a wrong file mode on a host' {
+        It 'Test-EtcdMemberFiles names the file and the cause, and Copy-EtcdMemberFiles fixes it' {
             Invoke-Lab ssh $second 'sudo chmod 0644 /etc/kubernetes/pki/etcd/peer.key'
             $wrong = $topology | Test-EtcdMemberFiles -StagingPath $staging | Where-Object { -not $_.Passed }
             $wrong.Path | Should -Be '/etc/kubernetes/pki/etcd/peer.key'
@@ -181,7 +181,7 @@ Describe 'The documented procedure' {
             $topology | Test-EtcdMemberFiles -StagingPath $staging -Quiet | Should -BeTrue
         }
 
-        It 'plans just that, and Install-EtcdCluster mends just that' {
+        It 'the plan has only that change, and Install-EtcdCluster applies it' {
             Invoke-Lab ssh $third 'sudo chmod 0644 /etc/kubernetes/pki/etcd/peer.key'
             $plan = $topology | Get-EtcdPlan -StagingPath $staging
             $plan.Step | Should -HaveCount 1
@@ -194,8 +194,8 @@ Describe 'The documented procedure' {
         }
     }
 
-    Context 'with one host off, then on' {
-        It 'shows two of three healthy, and why the third is not' {
+    Context 'with one host powered off' {
+        It 'reports two healthy members, and the error of the third' {
             Invoke-Lab off $third
             $rows = $topology | Test-EtcdClusterHealth -StagingPath $staging
             ($rows | Where-Object Healthy).Member.Name | Should -Be $first, $second
@@ -205,7 +205,7 @@ Describe 'The documented procedure' {
             $rows | Out-String -Width 120 | Should -Match ([regex]::Escape($down.Error))
         }
 
-        It 'goes on with the other hosts, and names the one that cannot be reached' {
+        It 'continues with the other hosts, and names the unreachable host' {
             $services = $topology | Install-EtcdKubeletService -ErrorVariable failed -ErrorAction SilentlyContinue
             $services.Member.Name | Sort-Object | Should -Be $first, $second
             $failed | Should -HaveCount 1
@@ -213,36 +213,36 @@ Describe 'The documented procedure' {
             "$($failed[0])" | Should -Match $third
         }
 
-        It 'is whole again when the host is back' {
+        It 'reports three healthy members after the host is powered on' {
             Invoke-Lab on $third
             ($topology | Test-EtcdClusterHealth -StagingPath $staging -Wait -Timeout 90).Healthy | Should -Be $true, $true, $true
         }
     }
 
-    Context 'and the keys left on the workstation' {
-        It 'removes them, but for the CA''s when asked' {
+    Context 'with private keys in the staging folder' {
+        It 'Remove-EtcdStaging -KeepCaKey removes all keys except the CA key' {
             Remove-EtcdStaging $staging -KeepCaKey -Confirm:$false
             (Get-ChildItem $staging -Recurse -File -Filter *.key).Name | Should -Be 'ca.key'
         }
 
-        It 'are not needed for daily life' {
+        It 'the health test, the comparison, the plan and the installation work without the removed keys' {
             $topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet | Should -BeTrue
             $topology | Compare-EtcdCluster -StagingPath $staging | Should -BeNullOrEmpty
             ($topology | Get-EtcdPlan -StagingPath $staging).IsEmpty | Should -BeTrue
             ($topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false).Outcome | Should -Be 'Unchanged'
         }
 
-        It 'are all removed otherwise' {
+        It 'Remove-EtcdStaging removes all keys' {
             Remove-EtcdStaging $staging -Confirm:$false
             Get-ChildItem $staging -Recurse -File -Filter *.key | Should -BeNullOrEmpty
         }
     }
 }
 
-Describe 'Errors of hosts' {
+Describe 'A failed connection to a host' {
     BeforeEach { Assert-InsideLab }
 
-    It 'tells <Id> apart by type' -ForEach @(
+    It 'reports <Id> as <Type>' -ForEach @(
         @{ Id = 'SshHostUnreachable'; Type = 'EtcdHa.EtcdSshException'; Target = { New-EtcdSshTarget $address -Port 2 -UserName ubuntu @keys } }
         @{ Id = 'SshHostKeyUnknown'; Type = 'EtcdHa.EtcdSshHostKeyException'; Target = { New-EtcdSshTarget $address -UserName ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile (Join-Path $TestDrive 'none') } }
         @{ Id = 'SshAuthenticationFailed'; Type = 'EtcdHa.EtcdSshAuthenticationException'; Target = { New-EtcdSshTarget $address -UserName nobody @keys } }

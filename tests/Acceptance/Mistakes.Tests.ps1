@@ -50,7 +50,7 @@ Describe 'An edited file in the staging folder' -Tag Core {
 
     AfterEach { Pop-Location }
 
-    It 'is refused with its difference, and the advised command makes the certificates follow it' {
+    It 'is refused with a diff, and its SAN is in the certificates after the recommended command' {
         Edit-File ./etcd-staging/*/kubeadmcfg.yaml 'serverCertSANs:' "serverCertSANs:`n        - etcd.example.com"
 
         { New-EtcdKubeadmConfig ./etcd.yaml } | Should -Throw -ErrorId 'StagedFileEdited,*'
@@ -64,7 +64,7 @@ Describe 'An edited file in the staging folder' -Tag Core {
     }
 }
 
-Describe 'The pipeline of the guide' {
+Describe 'The pipeline of the kubeadm guide' {
     BeforeEach {
         Assert-InsideLab
         Invoke-Lab reset
@@ -78,7 +78,7 @@ Describe 'The pipeline of the guide' {
 
     AfterEach { Pop-Location }
 
-    It 'is not healthy if one host drops out early, and names that member' {
+    It 'fails the health test and names the member if one host fails in an early step' {
         Set-Content ./known_hosts (Get-Content ./known_hosts | Where-Object { $_ -notmatch [regex]::Escape($third.Address) })
 
         $run = Invoke-Guide
@@ -89,7 +89,7 @@ Describe 'The pipeline of the guide' {
         Assert-GuideSucceeds
     }
 
-    It 'gives one command that trusts all unknown hosts, and says once where the CA key is' {
+    It 'recommends one command that trusts all unknown hosts, and reports the location of the CA key once' {
         Edit-File ./etcd.yaml '\./known_hosts' './new/known_hosts'
 
         $run = Invoke-Guide
@@ -104,7 +104,7 @@ Describe 'The pipeline of the guide' {
         (Invoke-Guide).Messages | Should -BeNullOrEmpty
     }
 
-    It 'covers only the selected members, and says so' {
+    It 'checks only the selected members, and warns about the others' {
         Assert-GuideSucceeds
 
         $row = Install-EtcdStaticPod ./etcd.yaml | Where-Object Member -EQ $second.Name | Test-EtcdClusterHealth -WarningVariable warned 3>$null
@@ -114,7 +114,7 @@ Describe 'The pipeline of the guide' {
         "$warned" | Should -Match "covers only $second"
     }
 
-    It 'installs a flag from an edited kubeadmcfg.yaml after the advised command' {
+    It 'installs a flag from an edited kubeadmcfg.yaml after the recommended command' {
         $null = New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdCertificateSet
         Edit-File ./etcd-staging/*/kubeadmcfg.yaml 'extraArgs:' "extraArgs:`n        - name: quota-backend-bytes`n          value: '4294967296'"
 
@@ -162,7 +162,7 @@ Describe 'The pipeline of the guide' {
         Test-EtcdClusterHealth -Quiet | Should -BeTrue
     }
 
-    It 'explains a port that another process uses' -Tag FirstStart {
+    It 'reports PortTaken if another process uses the peer port' -Tag FirstStart {
         $listener = 'use IO::Socket::INET; $s = IO::Socket::INET->new(LocalPort => 2380, Listen => 1) or die; sleep 300'
         Invoke-Lab ssh $second.Name "sudo systemd-run --collect --unit squatter perl -e '$listener'"
         try { $run = Invoke-Guide } finally { Invoke-Lab ssh $second.Name 'sudo systemctl stop squatter' }
@@ -173,7 +173,7 @@ Describe 'The pipeline of the guide' {
         Assert-GuideSucceeds
     }
 
-    It 'explains a kubelet that crashes' -Tag FirstStart {
+    It 'reports that the kubelet is not running if the kubelet crashes' -Tag FirstStart {
         $null = Install-EtcdKubeletService ./etcd.yaml | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles
         Invoke-Lab ssh $second.Name 'sudo rm /etc/kubernetes/kubelet-etcd.yaml; sudo systemctl restart kubelet'
 
@@ -185,7 +185,7 @@ Describe 'The pipeline of the guide' {
         Assert-GuideSucceeds
     }
 
-    It 'names a wrong SSH user' {
+    It 'names the SSH user if the login fails' {
         Edit-File ./etcd.yaml 'user: ubuntu' 'user: debian'
 
         $run = Invoke-Guide
@@ -196,7 +196,7 @@ Describe 'The pipeline of the guide' {
         Assert-GuideSucceeds
     }
 
-    It 'names the step that was left out' {
+    It 'recommends New-EtcdCertificateSet if that step was skipped' {
         $null = New-EtcdKubeadmConfig ./etcd.yaml | Copy-EtcdMemberFiles -ErrorVariable failed -ErrorAction SilentlyContinue
 
         $failed[0].ErrorDetails.RecommendedAction | Should -Match New-EtcdCertificateSet
@@ -204,7 +204,7 @@ Describe 'The pipeline of the guide' {
         Assert-GuideSucceeds
     }
 
-    It 'suggests the field for a misspelled one in the topology file' {
+    It 'suggests the correct name for a misspelled field in the topology file' {
         Edit-File ./etcd.yaml 'user: ubuntu' 'usr: ubuntu'
 
         $failure = { Install-EtcdKubeletService ./etcd.yaml } | Should -Throw -PassThru

@@ -35,18 +35,18 @@ Describe 'The module' -Tag Core {
     }
 }
 
-Describe 'Help topics' -Tag Core {
-    It 'has the help of a cmdlet' {
+Describe 'Get-Help' -Tag Core {
+    It 'shows the examples of a cmdlet' {
         (Get-Help Install-EtcdCluster -Full).Examples.Example.Code | Should -Not -BeNullOrEmpty
     }
 
-    It 'has <_>' -ForEach 'about_EtcdHa', 'about_EtcdHa_Errors' {
+    It 'shows the topic <_>' -ForEach 'about_EtcdHa', 'about_EtcdHa_Errors' {
         Get-Help $_ | Should -Match 'SHORT DESCRIPTION'
     }
 }
 
-Describe 'Bad input' {
-    It 'is <Id>, before anything is touched' -ForEach @(
+Describe 'Invalid input' {
+    It 'fails with <Id> and a recommended action' -ForEach @(
         @{ Id = 'MemberNameInvalid'; Call = { New-EtcdMember infra_0 10.0.0.6 } }
         @{ Id = 'MemberAddressLoopback'; Call = { New-EtcdTopology a=127.0.0.1, b=10.0.0.7, c=10.0.0.8 } }
         @{ Id = 'MemberAddressUnspecified'; Call = { New-EtcdMember infra0 0.0.0.0 } }
@@ -61,12 +61,12 @@ Describe 'Bad input' {
         $failure.ErrorDetails.RecommendedAction | Should -Not -BeNullOrEmpty
     }
 
-    It 'can be caught by type' {
+    It 'throws an exception that can be caught by type' {
         $caught = try { New-EtcdMember infra_0 10.0.0.6 } catch [EtcdHa.EtcdTopologyException] { $_ }
         $caught.FullyQualifiedErrorId | Should -BeLike 'MemberNameInvalid,*'
     }
 
-    It 'of a topology file has line and column' {
+    It 'in a topology file is reported with its line and column' {
         $file = Join-Path $TestDrive 'bad.yaml'
         "apiVersion: etcdha/v1`nkind: EtcdTopology`nkubernetesVersoin: v1.36.3`nmembers:`n- name: infra0`n  address: 10.0.0.6" | Set-Content $file
         $failure = { Import-EtcdTopology $file -ErrorAction Stop } | Should -Throw -PassThru
@@ -74,12 +74,12 @@ Describe 'Bad input' {
         "$failure" | Should -Match "\(3,1\).*'kubernetesVersion'"
     }
 
-    It 'warns of an even number of members' {
+    It 'gives a warning if the number of members is even' {
         (New-EtcdMember a 10.0.0.6), (New-EtcdMember b 10.0.0.7) | New-EtcdTopology -WarningVariable warnings -WarningAction SilentlyContinue | Out-Null
         $warnings | Should -HaveCount 1
     }
 
-    It 'refuses a CA file that is none, and a key of another certificate' {
+    It 'is refused if the CA certificate is a leaf certificate, or the key belongs to another certificate' {
         $set = New-EtcdMember a 10.0.0.6 | New-EtcdTopology -KeyAlgorithm ECDSA-P256 -WarningAction SilentlyContinue | New-EtcdCertificateSet -StagingPath (Join-Path $TestDrive 'staging')
         $server = $set.Certificates | Where-Object Name -EQ 'etcd/server'
         $ca = Join-Path $set.StagingPath 'pki/etcd/ca.crt'
@@ -89,13 +89,13 @@ Describe 'Bad input' {
         $other | Should -Not -Exist
     }
 
-    It 'is an error where keys were to be removed from a folder that is not there' {
+    It 'fails with PathNotFound if the staging folder to remove does not exist' {
         $failure = { Remove-EtcdStaging (Join-Path $TestDrive 'typo') -Confirm:$false -ErrorAction Stop } | Should -Throw -PassThru
         $failure.FullyQualifiedErrorId | Should -BeLike 'PathNotFound,*'
     }
 }
 
-Describe 'What needs no hosts' {
+Describe 'Without reachable hosts' {
     BeforeAll {
         $topology = '10.0.0.6', '10.0.0.7', '10.0.0.8' |
             ForEach-Object { $i = 0 } { New-EtcdMember "infra$i" $_; $i++ } |
@@ -103,28 +103,28 @@ Describe 'What needs no hosts' {
         $staging = Join-Path $TestDrive 'staging'
     }
 
-    It 'makes a topology again of the configurations it has written' {
+    It 'a topology that is imported from kubeadm configurations generates the same configurations' {
         $configs = $topology | New-EtcdKubeadmConfig -StagingPath $staging
         $again = Import-EtcdKubeadmConfig (Join-Path $staging '*' 'kubeadmcfg.yaml')
         ($again | New-EtcdKubeadmConfig -StagingPath (Join-Path $TestDrive 'again')).Content | Should -Be $configs.Content
     }
 
-    It 'writes the manifests, and the second time leaves them alone' {
+    It 'New-EtcdStaticPodManifest creates the manifests, and a second run changes nothing' {
         ($topology | New-EtcdStaticPodManifest -StagingPath $staging).Status | Should -Be 'Created', 'Created', 'Created'
         ($topology | New-EtcdStaticPodManifest -StagingPath $staging).Status | Should -Be 'Unchanged', 'Unchanged', 'Unchanged'
     }
 
-    It 'names the images kubeadm would' {
+    It 'Get-EtcdImage returns the same images as kubeadm' {
         (Get-EtcdImage v1.13.12, v1.36.3).Image | Should -Be 'k8s.gcr.io/etcd:3.2.24', 'registry.k8s.io/etcd:3.6.8-0'
     }
 
-    It 'refuses a pair that does not start, and names the nearest that does' {
+    It 'an etcd version that is incompatible with the Kubernetes version is refused, and a compatible one is recommended' {
         $refusal = { New-EtcdMember infra0 10.0.0.6 | New-EtcdTopology -KubernetesVersion v1.36.3 -ImageTag 3.5.16-0 } |
             Should -Throw -ErrorId 'ImageTagIncompatible,*' -PassThru
         $refusal.ErrorDetails.RecommendedAction | Should -Match '3\.6\.8-0'
     }
 
-    It 'tells health in the words of either etcdctl, with its exit code' {
+    It 'Format-EtcdHealth reproduces the output of etcdctl v3 and v2, with the exit code' {
         $rows = $topology.Members | ForEach-Object {
             [EtcdHa.EtcdEndpointHealth] @{ Topology = $topology; Member = $_; Endpoint = "https://$($_.Address):2379"; Healthy = $true; Took = '0:0:0.0121' }
         }
@@ -133,7 +133,7 @@ Describe 'What needs no hosts' {
         ($rows | Format-EtcdHealth -Style V2).ExitCode | Should -Be 0
     }
 
-    It 'keeps a password out of everything that shows a target' {
+    It 'no view of an SSH target shows its password' {
         $credential = [pscredential]::new('operator', (ConvertTo-SecureString 'Tr0ub4dor' -AsPlainText -Force))
         $target = New-EtcdSshTarget 10.0.0.6 -Credential $credential -SudoPassword $credential.Password
         $target.UserName | Should -Be 'operator'
@@ -142,7 +142,7 @@ Describe 'What needs no hosts' {
         $shown[0] | Should -Match '10\.0\.0\.6'
     }
 
-    It 'writes a topology with a password without it, and says so' {
+    It 'Export-EtcdTopology omits a password, and warns about it' {
         $credential = [pscredential]::new('operator', (ConvertTo-SecureString 'Tr0ub4dor' -AsPlainText -Force))
         $file = Join-Path $TestDrive 'secret.yaml'
         $warnings = $null
@@ -152,7 +152,7 @@ Describe 'What needs no hosts' {
         $warnings | Should -HaveCount 1
     }
 
-    It 'is a row and no error that a host cannot be reached, and -Quiet is false' {
+    It 'Test-EtcdHost reports an unreachable host as a row instead of an error, and -Quiet returns false' {
         $unreachable = New-EtcdMember infra0 10.0.0.6 -SshTarget (New-EtcdSshTarget 127.0.0.1 -Port 1 -UserName ubuntu) |
             New-EtcdTopology -WarningAction SilentlyContinue
         $rows = $unreachable | Test-EtcdHost -ErrorAction Stop
@@ -163,7 +163,7 @@ Describe 'What needs no hosts' {
         $unreachable | Test-EtcdHost -Quiet | Should -BeFalse
     }
 
-    It 'is an error of each host, and no plan, where hosts cannot be looked at' {
+    It 'Get-EtcdPlan writes an error for an unreachable host, and returns no plan' {
         $unreachable = New-EtcdMember infra0 10.0.0.6 -SshTarget (New-EtcdSshTarget 127.0.0.1 -Port 1 -UserName ubuntu) |
             New-EtcdTopology -WarningAction SilentlyContinue
         $plan = $unreachable | Get-EtcdPlan -StagingPath $staging -ErrorVariable failed -ErrorAction SilentlyContinue

@@ -42,13 +42,13 @@ internal static class ScenarioRunner
     {
         if (names.Except(All.Select(s => s.Name), StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
         {
-            throw new ArgumentException($"There is no scenario {unknown}; there are {string.Join(", ", All.Select(s => s.Name))}.");
+            throw new ArgumentException($"Unknown scenario {unknown}. The scenarios are: {string.Join(", ", All.Select(s => s.Name))}.");
         }
 
         using Bench bench = await Bench.OpenAsync(module);
         string? processor = File.ReadLines("/proc/cpuinfo").FirstOrDefault(l => l.StartsWith("model name", StringComparison.Ordinal));
         string machine = $"{Environment.ProcessorCount} cores ({processor?.Split(": ")[1]}), {RuntimeInformation.OSDescription}, "
-            + $"{RuntimeInformation.FrameworkDescription}; the page with {bench.GuideTool}";
+            + $"{RuntimeInformation.FrameworkDescription}; the kubeadm guide with {bench.GuideTool}";
         Console.WriteLine($"{machine}\n\n{Row.Heading}");
         List<Row> rows = [];
         foreach (var scenario in All.Where(s => names.Length == 0 || names.Contains(s.Name, StringComparer.OrdinalIgnoreCase)))
