@@ -5,7 +5,8 @@ namespace EtcdHa.HelpBuilder;
 
 /// <summary>
 /// Generates the module's help: <c>en-US/</c>, <c>docs/cmdlets/</c>, and the reference pages for errors and the topology. The sources are
-/// the built cmdlets and their XML comments, the pages in <c>docs/</c>, Errors.resx and the topology's JSON schema.
+/// the built cmdlets and their XML comments, the pages in <c>docs/</c>, Errors.resx and the topology's JSON schema. The other classes of
+/// this project read those sources, or write one kind of page.
 /// </summary>
 internal static class HelpFiles
 {

@@ -7,7 +7,10 @@ using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Formatting;
 
-/// <summary>Formats values for the views in Views.xml. Scripts should use the typed properties instead.</summary>
+/// <summary>
+/// Formats values for the views in Views.xml. Scripts should use the typed properties instead. This folder has the default views of the
+/// output types, and their extended type data.
+/// </summary>
 public static class Display
 {
     // Shown for an inherited SSH setting. An empty cell would wrongly suggest that the setting has no value.

@@ -19,7 +19,10 @@ internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Co
         => [.. files.Select(file => new PlannedFile(file.RelativePath, file.Content))];
 }
 
-/// <summary>The steps for a member's host. Each list corresponds to one section of the kubeadm guide.</summary>
+/// <summary>
+/// The steps for a member's host. Each list corresponds to one section of the kubeadm guide. This folder describes the desired state of a
+/// host as steps, and compares the steps with the observed state.
+/// </summary>
 internal static class MemberSteps
 {
     /// <summary>The kubeadm guide also puts this file in the SSH user's home directory.</summary>

@@ -44,7 +44,10 @@ internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOn
 internal sealed record RenewalState(
     IReadOnlyList<MemberRenewal> Members, IReadOnlyList<ControlPlaneHost> ControlPlane, IReadOnlyList<Failure> LeftOut);
 
-/// <summary>Renews the leaf certificates of a running cluster and of its API servers, without a restart.</summary>
+/// <summary>
+/// Renews the leaf certificates of a running cluster and of its API servers, without a restart. This folder also inspects the certificates
+/// that the members have on disk and present in TLS handshakes.
+/// </summary>
 internal sealed class RenewalProcedure : Procedure<RenewalState>
 {
     private const string ClientName = KubeadmCertificates.ApiServerClientName;

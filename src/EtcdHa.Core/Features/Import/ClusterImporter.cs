@@ -30,7 +30,8 @@ internal sealed record ImportedCluster(
 /// <summary>
 /// Reads the topology of an existing cluster from its hosts, and changes nothing. It chooses the cluster, reads the member list, and
 /// inspects each member's host. A refresh starts from all hosts of an outdated topology, and an import starts from one host. Both work
-/// without a quorum, and with hosts that are down.
+/// without a quorum, and with hosts that are down. The rest of this folder derives settings from what the hosts have, and fills the staging
+/// folder.
 /// </summary>
 /// <param name="context">Its topology is the one that the operator supplied. An import starts from the first member.</param>
 internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient etcd, bool isRefresh)

@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
 /// The phases that install members, in the order of the kubeadm guide. Install-EtcdCluster runs all of them. A cmdlet for a single step of
-/// the guide runs those of one component. A restore, an upgrade and a membership change put them into their own lists.
+/// the guide runs those of one component. A restore, an upgrade and a membership change put them into their own lists. In this folder,
+/// <see cref="ClusterPlanner"/> decides what must change, and each <see cref="HostComponent"/> makes its changes on a host.
 /// </summary>
 /// <param name="request">Returns what to install. It is called again by the first phase, because earlier phases can change it.</param>
 internal sealed class Installer(ClusterContext context, Func<PlanRequest> request)

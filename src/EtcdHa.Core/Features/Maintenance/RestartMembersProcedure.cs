@@ -4,7 +4,10 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Restarts members one at a time. The quorum guard observes the cluster before each restart.</summary>
+/// <summary>
+/// Restarts members one at a time. The quorum guard observes the cluster before each restart. This folder has the routine operations on a
+/// running cluster: restart, stop and start, defragmentation, alarms and metrics.
+/// </summary>
 internal sealed class RestartMembersProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members) : Procedure(context)
 {
     public override bool WritesStagingFolder => false;

@@ -16,7 +16,7 @@ internal sealed record RemainingTask(string Warning, FollowUp? FollowUp = null);
 
 /// <summary>
 /// The phases that the procedures to add, remove, repair, rename and move a member share. <see cref="ClusterMembership"/> has their checks
-/// and actions.
+/// and actions. This folder has one procedure for each of these changes.
 /// </summary>
 internal abstract class MembershipProcedure<TState>(ClusterContext context) : Procedure<TState>(context)
 {

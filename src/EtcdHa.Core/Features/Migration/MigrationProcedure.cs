@@ -11,7 +11,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Migration;
 
-/// <summary>Moves a stacked cluster, or one that runs under systemd, to new hosts while Kubernetes keeps running.</summary>
+/// <summary>
+/// Moves a stacked cluster, or one that runs under systemd, to new hosts while Kubernetes keeps running. This folder also has the undo, and
+/// the steps that both directions share.
+/// </summary>
 /// <remarks>The topology keeps the old members until the end. It is therefore read-only for other commands in the meantime.</remarks>
 internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<EtcdMember> newMembers)
     : MigrationProcedureBase(context, newMembers, isUndo: false)

@@ -12,7 +12,8 @@ namespace EtcdHa.Core.Features.Restore;
 /// <summary>
 /// Rebuilds or rolls back a cluster from a snapshot or from one surviving member. The restored data is first built on every host, beside
 /// the old data. Then the old members are stopped, and the data is swapped. The restored cluster has a new initial-cluster-token, so no old
-/// member can join it. <see cref="ClusterRestore"/> has the actions.
+/// member can join it. <see cref="ClusterRestore"/> has the actions. This folder also has the inspection and the checks before a restore,
+/// and the recovery options.
 /// </summary>
 internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest request) : Procedure<RestoreState>(context)
 {

@@ -25,7 +25,10 @@ internal sealed record UninstallState(IReadOnlyList<InspectedHost> Hosts, IReadO
     public string EffectText => Effect is null ? "" : UninstallRequest.Describe(Effect);
 }
 
-/// <summary>Uninstalls etcd members from their hosts. The members' files are renamed, not deleted.</summary>
+/// <summary>
+/// Uninstalls etcd members from their hosts. The members' files are renamed, not deleted. The other class in this folder,
+/// <see cref="MemberRemover"/>, does the work on one host.
+/// </summary>
 internal sealed class UninstallProcedure(ClusterContext context, UninstallRequest request) : Procedure<UninstallState>(context)
 {
     public override bool WritesStagingFolder => false;

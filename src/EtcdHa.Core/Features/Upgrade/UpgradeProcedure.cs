@@ -40,7 +40,8 @@ internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, Et
 
 /// <summary>
 /// Upgrades or downgrades etcd one member at a time, or rolls back an unfinished upgrade. The change is split into hops: each hop is a
-/// topology, such as one with an intermediate etcd version, that all members get before the next.
+/// topology, such as one with an intermediate etcd version, that all members get before the next. This folder also has the upgrade path,
+/// the checks before an upgrade, and etcd's downgrade mode.
 /// </summary>
 internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest request) : Procedure<UpgradeState>(context)
 {

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Host.Certificates;
 
 /// <summary>
 /// Inspects the etcd certificates of a member or an API server on its host. Needs neither a running etcd nor a quorum. Private keys stay on
-/// the host; only their public keys are read.
+/// the host; only their public keys are read. This folder has the queries for certificate and key files.
 /// </summary>
 internal sealed class HostCertificates(CertificateReview review, EtcdCertificateStatus place)
 {

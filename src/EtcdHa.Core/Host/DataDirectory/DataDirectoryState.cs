@@ -4,7 +4,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>The state of a member's data directory on a host, whether or not etcd is running.</summary>
+/// <summary>
+/// The state of a member's data directory on a host, whether or not etcd is running. This folder finds out whose data a host has and how
+/// recent it is, and works on the data while etcd is stopped.
+/// </summary>
 /// <param name="HasMember">Whether the directory holds member data. etcd then starts from that data instead of bootstrapping.</param>
 /// <param name="Metadata">The member ID and cluster ID; null if there is no member data or no readable write-ahead log file.</param>
 /// <param name="WrittenAt">The last write time of the write-ahead log, by the host's clock; null if there is no log.</param>

@@ -2,7 +2,10 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>Writes the missing or changed files on a host, and can refuse to replace a different CA certificate.</summary>
+/// <summary>
+/// Writes the missing or changed files on a host, and can refuse to replace a different CA certificate. The rest of this folder inspects,
+/// transfers and moves aside the files on a host.
+/// </summary>
 internal static class FilePlacement
 {
     /// <summary>Returns the changes that the host needs, without making them.</summary>

@@ -10,7 +10,10 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <param name="Changes">One entry for each file, directory and unit, including those that are already correct.</param>
 internal sealed record KubeletDecision(KubeletSettings Settings, string? Version, UnitState Unit, IReadOnlyList<StepChange> Changes);
 
-/// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
+/// <summary>
+/// Configures a host's kubelet to run static pods without a control plane. The rest of this folder inspects the kubelet and the container
+/// runtime, pulls images, and runs etcd's tools in containers.
+/// </summary>
 internal static class KubeletInstaller
 {
     // The kubelet's version is unknown before the inspection, so these settings select the files of every version.

@@ -5,7 +5,8 @@ namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
 /// A command's lock on one host. The first script that changes the host acquires it, and each later one first checks that it is still held.
-/// A heartbeat keeps it from expiring between scripts. The command releases it when it ends.
+/// A heartbeat keeps it from expiring between scripts. The command releases it when it ends. This folder also writes and reads the journal,
+/// which shows other operators who is changing the host.
 /// </summary>
 /// <param name="shell">Returns the current shell, which is replaced after a dropped connection.</param>
 internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDisposable

@@ -4,8 +4,10 @@ using System.Text;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>An HTML fragment, created from an interpolated string. Every interpolated value is encoded unless it is a fragment, so text
-/// from a host or a file cannot inject HTML.</summary>
+/// <summary>
+/// An HTML fragment, created from an interpolated string. Every interpolated value is encoded unless it is a fragment, so text from a host
+/// or a file cannot inject HTML. Each section class in this folder renders one part of the HTML report as such a fragment.
+/// </summary>
 internal readonly record struct Markup(string Html)
 {
     public static Markup Empty { get; } = new("");

@@ -15,7 +15,7 @@ internal interface ISshConfigFiles
 
 /// <summary>
 /// Reads the ssh_config(5) settings that determine where and how to connect to a host. All file access goes through
-/// <see cref="ISshConfigFiles"/>.
+/// <see cref="ISshConfigFiles"/>. This folder parses and matches ssh_config as OpenSSH does.
 /// </summary>
 internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery query)
 {

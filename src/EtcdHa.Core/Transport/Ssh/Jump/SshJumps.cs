@@ -8,7 +8,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
 /// <summary>
-/// Connects to hosts through jump hosts. A jump host is connected like any other host, and all hosts behind it share that connection.
+/// Connects to hosts through jump hosts. A jump host is connected like any other host, and all hosts behind it share that connection. The
+/// rest of this folder forwards the TCP connections that this needs.
 /// </summary>
 internal sealed class SshJumps(ISshConnector hops)
 {

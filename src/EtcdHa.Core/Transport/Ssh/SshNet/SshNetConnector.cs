@@ -10,6 +10,7 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
 /// <summary>
 /// Connects with SSH.NET. Logs in with keys, certificates, an agent or a password, verifies the host key, and excludes weak algorithms.
+/// This folder adapts SSH.NET to the interfaces of the transport, and translates its errors.
 /// </summary>
 internal sealed class SshNetConnector : ISshConnector
 {

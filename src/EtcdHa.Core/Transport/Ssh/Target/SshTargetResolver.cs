@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
 /// Determines the effective SSH settings of a host. Each setting comes from the first of these sources that defines it: the host's own SSH
-/// target, the topology's shared SSH settings, ssh_config, and OpenSSH's defaults.
+/// target, the topology's shared SSH settings, ssh_config, and OpenSSH's defaults. The rest of this folder holds the result, its file paths
+/// and its secrets.
 /// </summary>
 internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? secrets = null)
 {

@@ -7,7 +7,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>
 /// Runs a cmdlet's work on the clusters of a pipeline in parallel. The failure of a cluster is a non-terminating error, and never cancels
-/// another cluster. If there is only one cluster, its failure is a terminating error.
+/// another cluster. If there is only one cluster, its failure is a terminating error. The rest of this folder schedules the clusters, and
+/// keeps their output and prompts in order.
 /// </summary>
 /// <param name="connections">The SSH connections that the cmdlets of the pipeline share.</param>
 internal sealed class Fleet(
