@@ -15,7 +15,7 @@ public sealed partial class TypedDecisionTests
         ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: e.Message.Contains("] = "SSH.NET reports the cause only in its message",
         ["EtcdHa.Core/Transport/Ssh/SshNet/SshErrors.cs: cause.Message.IndexOf("] = "shortens SSH.NET's message",
         ["EtcdHa.Core/Transport/Ssh/SshNet/SshAlgorithms.cs: message.Contains("] = "SSH.NET reports the cause only in its message",
-        ["EtcdHa.Core/Features/Preflight/WritablePathCheck.cs: reason.Contains("] = "mkdir reports the cause only in its message; LC_ALL is C",
+        ["EtcdHa.Core/Features/Preflight/WritablePathCheck.cs: reason.Contains("] = "only mkdir's message has the cause; LC_ALL is C",
         ["EtcdHa.Core/Cluster/Etcd/EtcdHealthText.cs: row.Error.StartsWith("] = "copies etcdctl, which ends some errors with a space",
         ["EtcdHa.Core/Features/Preflight/CheckResult.cs: error.Message.StartsWith("] = "avoids naming the host twice",
         ["EtcdHa.Core/Features/Install/InstallPreflight.cs: row.Finding.Contains("] = "avoids naming the path twice",
