@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Tests;
 /// </summary>
 internal sealed partial record GoldenCase(string Name)
 {
-    private const int MostUnknownFields = 20;
+    private const int MaxUnknownFields = 20;
 
     /// <summary>Every folder with a configuration.</summary>
     public static IEnumerable<string> Folders => Directory
@@ -63,7 +63,7 @@ internal sealed partial record GoldenCase(string Name)
     {
         // kubeadm drops unknown fields with a warning; the reader refuses them, which its own tests show.
         string text = ConfigText;
-        for (int i = 0; i < MostUnknownFields; i++)
+        for (int i = 0; i < MaxUnknownFields; i++)
         {
             try
             {

@@ -18,7 +18,7 @@ namespace EtcdHa.Core.Engine;
 internal sealed class ClusterFactsReader(
     EtcdTopology topology, string stagingPath, ClusterHosts hosts, IEtcdClusterClient etcd, TimeProvider clock)
 {
-    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HostFactsReader _hostReader = new(topology, hosts, clock);
 
@@ -293,7 +293,7 @@ internal sealed class ClusterFactsReader(
         // it fails, for example on an unknown host key, etcd's API is tried.
         async Task<bool> IsAliveAsync(EtcdMember member)
         {
-            HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
+            HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTimeout, cancellationToken);
             await hosts.CloseAsync(member);
             if (host is not null)
             {

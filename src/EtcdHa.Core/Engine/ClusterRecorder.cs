@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Engine;
 /// <summary>Records a cluster's UID in etcd, and its UID and revision on the hosts and in the staging folder.</summary>
 internal static class ClusterRecorder
 {
-    private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// Updates etcd's key and the records of the locked hosts. Does nothing without a quorum, or if the cluster has lost data, because the
@@ -85,6 +85,6 @@ internal static class ClusterRecorder
         {
             HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
             string script = string.Concat(records.Select(record => record.WriteScript));
-            (await session.ChangeAsync("record the cluster's UID", script, WriteTime, cancellationToken)).ThrowIfNotWritten();
+            (await session.ChangeAsync("record the cluster's UID", script, WriteTimeout, cancellationToken)).ThrowIfNotWritten();
         }));
 }

@@ -14,9 +14,9 @@ internal static class HostRuns
     /// <summary>Returns every run in the journal, newest first, including the one that holds the lock.</summary>
     public static async Task<IReadOnlyList<EtcdRunJournal>> ReadAsync(HostSession session, CancellationToken cancellationToken)
     {
-        RemoteOutput answer = await session.RunAsync(
+        RemoteOutput output = await session.RunAsync(
             "read the journal", HostLockScript.ReadJournal, Timeout, cancellationToken, repeatable: true);
-        return RunJournalReader.ReadAll(answer.ThrowIfFailed().Answer);
+        return RunJournalReader.ReadAll(output.ThrowIfFailed().Answer);
     }
 
     /// <returns>The run that held the lock; null if the host was not locked.</returns>
@@ -24,14 +24,14 @@ internal static class HostRuns
     /// lock meanwhile.</exception>
     public static async Task<EtcdRunJournal?> BreakLockAsync(HostSession session, CancellationToken cancellationToken)
     {
-        RemoteOutput answer = await session.RunAsync("break the lock", HostLockScript.Break, Timeout, cancellationToken);
-        EtcdRunJournal? holder = RunJournalReader.Holder(answer.Answer);
-        if (answer.ExitCode == HostLockScript.Locked && holder is not null)
+        RemoteOutput output = await session.RunAsync("break the lock", HostLockScript.Break, Timeout, cancellationToken);
+        EtcdRunJournal? holder = RunJournalReader.Holder(output.Answer);
+        if (output.ExitCode == HostLockScript.Locked && holder is not null)
         {
             throw RunText.Locked(holder);
         }
 
-        answer.ThrowIfFailed();
+        output.ThrowIfFailed();
         return holder;
     }
 }

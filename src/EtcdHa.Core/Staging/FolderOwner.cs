@@ -19,7 +19,7 @@ internal static class FolderOwner
         byte[] answer = new byte[256];
         try
         {
-            return StatX(CurrentFolder, HardLink.Native(folder), NoFollow, UserAndGroup, answer) == 0
+            return StatX(CurrentFolder, HardLink.ToCString(folder), NoFollow, UserAndGroup, answer) == 0
                 ? (BitConverter.ToUInt32(answer, 20), BitConverter.ToUInt32(answer, 24))
                 : null;
         }

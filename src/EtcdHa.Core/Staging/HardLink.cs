@@ -4,8 +4,8 @@ using System.Text;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Gives a temporary file its final name on Unix, because creating a link fails if the name is taken. <c>File.Move</c> checks and renames
-/// in two steps, so concurrent cmdlets could overwrite each other's file.
+/// Gives a temporary file its final name on Unix without overwriting another file. Creating a link fails atomically if the name is taken.
+/// <c>File.Move</c> checks and renames in two steps, so concurrent cmdlets could overwrite each other's file.
 /// </summary>
 internal static class HardLink
 {
@@ -20,7 +20,7 @@ internal static class HardLink
             return false;
         }
 
-        if (Link(Native(existing), Native(name)) == 0)
+        if (Link(ToCString(existing), ToCString(name)) == 0)
         {
             return true;
         }
@@ -33,9 +33,8 @@ internal static class HardLink
         return false;
     }
 
-    internal static byte[] Native(string path) => Encoding.UTF8.GetBytes(path + '\0');
+    internal static byte[] ToCString(string path) => Encoding.UTF8.GetBytes(path + '\0');
 
-    // link(2)
     [DllImport("libc", EntryPoint = "link", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Link(byte[] existing, byte[] name);

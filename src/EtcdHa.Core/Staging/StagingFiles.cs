@@ -385,5 +385,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
     private static EtcdStagingException Failed(string path, Exception e)
         => new(e, e is UnauthorizedAccessException ? EtcdError.StagingAccessDenied : EtcdError.StagingAccessFailed, path, e.Message)
-        { Subject = path };
+        {
+            Subject = path,
+        };
 }

@@ -17,10 +17,10 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?>? tryHold,
     : IPipeline
 {
     /// <summary>How long the work may keep running after Ctrl+C. The prompt must return within 2 s.</summary>
-    public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(1.5);
+    public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1.5);
 
     /// <summary>How long the work may clean up after the pipeline has ended early, as with Select-Object -First.</summary>
-    public static readonly TimeSpan CleanUpTime = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a cmdlet may run without reporting progress before a generic progress bar is shown.</summary>
     public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(1);
@@ -186,11 +186,11 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?>? tryHold,
             t => _ = t.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         try
         {
-            ended.Wait(CleanUpTime, stop);
+            ended.Wait(CleanUpTimeout, stop);
         }
         catch (OperationCanceledException)
         {
-            ended.Wait(StopTime, CancellationToken.None);
+            ended.Wait(StopTimeout, CancellationToken.None);
         }
     }
 

@@ -11,7 +11,7 @@ namespace EtcdHa.Completion;
 /// </summary>
 public sealed class MemberCompleter : ValueCompleter
 {
-    private const int MostFiles = 50;
+    private const int MaxFiles = 50;
 
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)
         => Members(bound, command).Select(member => (member.Name, member.Address));
@@ -29,7 +29,7 @@ public sealed class MemberCompleter : ValueCompleter
         _ => Read(
             [
                 new StagingFolder(Path.Combine(Location, MemberCommand.DefaultStagingOf(null))).TopologyPath,
-                .. Directory.EnumerateFiles(Location, "*.yaml").Take(MostFiles),
+                .. Directory.EnumerateFiles(Location, "*.yaml").Take(MaxFiles),
             ]),
     };
 

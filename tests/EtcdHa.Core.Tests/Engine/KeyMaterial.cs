@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Tests.Engine;
@@ -22,7 +23,7 @@ internal static class KeyMaterial
     [
         Convert.ToHexString(bytes),
         Convert.ToBase64String(bytes).TrimEnd('='),
-        string.Join(':', bytes.Select(b => b.ToString("x2", System.Globalization.CultureInfo.InvariantCulture))),
+        string.Join(':', bytes.Select(b => b.ToString("x2", CultureInfo.InvariantCulture))),
     ];
 
     private static byte[] Number(string pem)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Management.Automation;
+using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Errors;
 using EtcdHa.Tests.Engine;
@@ -82,7 +83,7 @@ public sealed class AsyncCmdletTests : IDisposable
 
     // The lab's StopTests press Ctrl+C end to end. Here the work never ends, so a Ctrl+C that waited for it would hang.
     [Fact]
-    public void Ctrl_C_waits_less_than_two_seconds_for_the_work_to_stop() => Assert.InRange(PipelinePump.StopTime.TotalSeconds, 0, 1.5);
+    public void Ctrl_C_waits_less_than_two_seconds_for_the_work_to_stop() => Assert.InRange(PipelinePump.StopTimeout.TotalSeconds, 0, 1.5);
 
     [Fact]
     public void Ctrl_C_does_not_wait_for_a_task_that_ignores_cancellation()
@@ -244,7 +245,7 @@ public sealed class AsyncCmdletTests : IDisposable
         {
             for (int i = 0; i < 3; i++)
             {
-                using System.Security.SecureString? secret = await pipeline.PromptForSecretAsync("Passphrase of /key");
+                using SecureString? secret = await pipeline.PromptForSecretAsync("Passphrase of /key");
                 lengths.Add(secret?.Length);
             }
         }).RequireNoErrors();

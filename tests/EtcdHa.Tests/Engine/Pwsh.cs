@@ -62,5 +62,4 @@ internal static class Pwsh
     }
 }
 
-/// <summary>The exit code and output of a PowerShell process.</summary>
 internal sealed record PwshResult(int ExitCode, string Output, string Errors);

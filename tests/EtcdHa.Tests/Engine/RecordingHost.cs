@@ -32,7 +32,6 @@ internal sealed class RecordingHost : PSHost
     /// <summary>The answers to secret prompts. If the queue is empty, the host acts as non-interactive.</summary>
     public Queue<string> Secrets => _ui.Secrets;
 
-    /// <summary>The text of each secret prompt.</summary>
     public IReadOnlyList<string> SecretQuestions => _ui.SecretQuestions;
 
     public override void EnterNestedPrompt() => throw new NotSupportedException();

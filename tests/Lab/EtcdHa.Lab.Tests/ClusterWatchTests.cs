@@ -15,7 +15,7 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
         await observer.UntilAsync(now => now.Writes > 20);
 
         WatchReport seen = observer.Seen();
-        Assert.True(seen is { MinHealthy: 3, MinProcesses: 3, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
+        Assert.True(seen is { MinHealthy: 3, MinProcesses: 3, MaxOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
     }
 
     [LabFact]
@@ -30,7 +30,7 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
 
         RequireHealthy();
         WatchReport seen = observer.Seen();
-        Assert.True(seen is { MinHealthy: 2, MinProcesses: 2, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
+        Assert.True(seen is { MinHealthy: 2, MinProcesses: 2, MaxOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
         Assert.Contains(seen.Timeline, line => line.Contains("2 healthy; infra1: ", StringComparison.Ordinal));
     }
 

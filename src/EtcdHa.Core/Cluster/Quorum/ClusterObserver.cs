@@ -19,7 +19,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     private static readonly TimeSpan PromptResponseTime = TimeSpan.FromSeconds(1);
 
     // A login that takes longer continues in the background, and the next observation uses that connection.
-    private static readonly TimeSpan HostTime = EtcdHealthClient.DefaultCommandTimeout;
+    private static readonly TimeSpan HostTimeout = EtcdHealthClient.DefaultCommandTimeout;
 
     private (ClusterView View, long At)? _last;
 
@@ -245,7 +245,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
 
         return Task.WhenAll(members.Select(async member =>
         {
-            if (await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTime, cancellationToken) is { } host)
+            if (await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTimeout, cancellationToken) is { } host)
             {
                 seen[member.Name] = host;
             }

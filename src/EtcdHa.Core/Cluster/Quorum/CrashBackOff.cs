@@ -20,8 +20,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
         """;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(60);
 
     // The time of the last check, by member name; null once the back-off has been cleared.
     private readonly ConcurrentDictionary<string, long?> _checkedAt = new(StringComparer.Ordinal);
@@ -49,7 +49,7 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     {
         try
         {
-            string? backOff = await hosts.TryQueryAsync(member, Query, QueryTime, cancellationToken);
+            string? backOff = await hosts.TryQueryAsync(member, Query, QueryTimeout, cancellationToken);
             bool isCleared = !string.IsNullOrEmpty(backOff)
                 && await TryClearAsync(await hosts.OpenAsync(member, cancellationToken), topology, member, log, cancellationToken);
             _checkedAt[member.Name] = isCleared ? null : clock.GetTimestamp();
@@ -81,7 +81,7 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
         log.Verbose($"{member}: etcd is in the kubelet's crash back-off ({backOff}). Restarting the kubelet to clear the back-off. "
             + "Running containers are not stopped.");
         RemoteOutput restarted = await session.ChangeAsync(
-            "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", RestartTime, cancellationToken);
+            "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", RestartTimeout, cancellationToken);
         restarted.ThrowIfFailed();
         return true;
     }

@@ -42,7 +42,9 @@ internal sealed class DisruptionGate(
                 {
                     throw new EtcdClusterException(
                         EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every leadership transfer")
-                    { Subject = leader };
+                    {
+                        Subject = leader,
+                    };
                 }
 
                 string newLeaderId = await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken);

@@ -76,10 +76,10 @@ internal static class HostCredentials
             }
 
             """;
-        RemoteOutput answer = await session.RunAsync(
+        RemoteOutput output = await session.RunAsync(
             "read a client certificate", Function + string.Concat(pairs) + "exit 1\n", Timeout, cancellationToken, repeatable: true);
-        string[] texts = answer.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        return answer.ExitCode == 0 && texts is [var ca, var certificate, var key]
+        string[] texts = output.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return output.ExitCode == 0 && texts is [var ca, var certificate, var key]
             ? EtcdClientCredentials.Of(Text(ca), Text(certificate), Convert.FromBase64String(key))
             : null;
     }

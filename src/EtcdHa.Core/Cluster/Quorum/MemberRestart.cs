@@ -15,12 +15,12 @@ internal static class MemberRestart
 {
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(90);
 
-    /// <param name="isDefragmented">Whether to defragment the database while the member is stopped.</param>
+    /// <param name="defragment">Whether to defragment the database while the member is stopped.</param>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>EtcdToolUnavailable</c>;
     /// <c>EtcdStopTimeout</c>: etcd did not exit.</exception>
     public static async Task<EtcdMemberRestart> RunAsync(
         QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken,
-        bool isDefragmented = false)
+        bool defragment = false)
     {
         HostEtcd before = await quorumGuard.ObserveHostAsync(member, cancellationToken);
         if (before.Manifest is null)
@@ -29,7 +29,7 @@ internal static class MemberRestart
                 : new EtcdHostException(EtcdError.MemberStopped, session.HostName, member) { Subject = member };
         }
 
-        EtcdTools? tools = isDefragmented && before.Own.Count > 0
+        EtcdTools? tools = defragment && before.Own.Count > 0
             ? await OfflineDefragmentation.FindToolsAsync(session, topology, member, before.Manifest, cancellationToken)
             : null;
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
@@ -96,9 +96,9 @@ internal static class MemberRestart
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
         string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, permit.Member));
-        RemoteOutput answer = await RunStopScriptAsync(
+        RemoteOutput output = await RunStopScriptAsync(
             session, topology, permit.Member, "check for etcd v2 data", stop + check, cancellationToken, V2StoreCheck.Time);
-        return answer.Answer.Value("check-failed");
+        return output.Answer.Value("check-failed");
     }
 
     /// <summary>Runs a script from <see cref="MoveAsideScript.Stop"/>, and turns its exit code into an error.</summary>
@@ -109,14 +109,14 @@ internal static class MemberRestart
         HostSession session, EtcdTopology topology, EtcdMember member, string what, string stop, CancellationToken cancellationToken,
         TimeSpan longer = default)
     {
-        RemoteOutput answer = await session.ChangeAsync(
+        RemoteOutput output = await session.ChangeAsync(
             what, MoveAsideScript.Functions + stop, StopTimeout + TimeSpan.FromSeconds(30) + longer, cancellationToken);
-        if (answer.ExitCode == V2StoreCheck.HasContent)
+        if (output.ExitCode == V2StoreCheck.HasContent)
         {
             throw new EtcdHostException(EtcdError.EtcdV2StoreInUse, session.HostName) { Subject = member };
         }
 
-        if (answer.ExitCode == MoveAsideScript.StillRunning)
+        if (output.ExitCode == MoveAsideScript.StillRunning)
         {
             throw new EtcdHostException(
                 EtcdError.EtcdStopTimeout, session.HostName, StopTimeout.TotalSeconds, topology.DataDirectory, "the kubelet is running")
@@ -125,7 +125,7 @@ internal static class MemberRestart
             };
         }
 
-        return answer.ThrowIfFailed();
+        return output.ThrowIfFailed();
     }
 
     public static EtcdHostException NotInstalled(HostSession session, EtcdMember member)

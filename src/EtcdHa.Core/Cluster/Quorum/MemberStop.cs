@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class MemberStop
 {
-    private static readonly TimeSpan MoveTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Stops a member after the quorum guard has allowed the stop. Does nothing if the member is already stopped.</summary>
@@ -59,7 +59,7 @@ internal static class MemberStop
     public static async Task PutManifestBackAsync(HostSession session, CancellationToken cancellationToken)
     {
         string script = $"{MoveAsideScript.Aside}aside {PosixShell.Join(MemberSteps.StoppedManifestPath, MemberSteps.ManifestPath)}\n";
-        (await session.ChangeAsync("start etcd", script, MoveTime, cancellationToken)).ThrowIfFailed();
+        (await session.ChangeAsync("start etcd", script, MoveTimeout, cancellationToken)).ThrowIfFailed();
     }
 
     /// <summary>

@@ -15,7 +15,7 @@ internal sealed class QuorumGuard(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, OperationSettings settings, OperationLog log,
     TimeProvider clock)
 {
-    private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
     private readonly PollSchedule _polls = new(settings, clock);
@@ -52,7 +52,7 @@ internal sealed class QuorumGuard(
     {
         EtcdHostException?[] refusals = await Task.WhenAll(members.Select(async member =>
         {
-            HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTime, cancellationToken);
+            HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTimeout, cancellationToken);
             return host is null ? null : check(hosts.NameOf(member), topology, member, host);
         }));
         if (Array.Find(refusals, r => r is not null) is { } refusal)
@@ -86,9 +86,10 @@ internal sealed class QuorumGuard(
             string names = string.Join(", ", members.Select(m => m.Name));
             string why = $"only {locked} of {all} hosts are reachable over SSH, "
                 + "so EtcdHa cannot rule out that another EtcdHa command is changing the cluster";
-            throw new EtcdClusterException(
-                EtcdError.QuorumAtRisk, names, why, "Make a majority of the hosts reachable over SSH.")
-            { Subject = topology };
+            throw new EtcdClusterException(EtcdError.QuorumAtRisk, names, why, "Make a majority of the hosts reachable over SSH.")
+            {
+                Subject = topology,
+            };
         }
     }
 

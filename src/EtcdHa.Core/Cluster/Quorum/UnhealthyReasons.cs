@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal sealed class UnhealthyReasons(ClusterHosts hosts)
 {
-    private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(10);
 
     /// <param name="maxAge">The maximum age of the etcd log lines that the explanation quotes.</param>
     public async Task<string> OfAsync(
@@ -28,7 +28,7 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
     /// <summary>Finds out what etcd and the kubelet are doing on a member's host; null if the host does not respond in time.</summary>
     public async Task<EtcdStart?> StartAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
     {
-        EtcdStart? start = await hosts.TryQueryAsync(member, EtcdStart.Query(topology, member), LogTime, cancellationToken);
+        EtcdStart? start = await hosts.TryQueryAsync(member, EtcdStart.Query(topology, member), LogTimeout, cancellationToken);
         return start is { AwaitsContainer: true } && await LacksImageAsync(topology, member, cancellationToken)
             ? start.WithoutImage(topology, member)
             : start;
@@ -46,12 +46,12 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
     }
 
     private async Task<bool> LacksImageAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
-        => await hosts.TryQueryAsync(member, KubeletFacts.Query, LogTime, cancellationToken) is { } facts
+        => await hosts.TryQueryAsync(member, KubeletFacts.Query, LogTimeout, cancellationToken) is { } facts
             && ImagePuller.ToolOf(facts) is { } tool
-            && await hosts.TryQueryAsync(member, tool.Query(EtcdImage.For(topology)), LogTime, cancellationToken) is "";
+            && await hosts.TryQueryAsync(member, tool.Query(EtcdImage.For(topology)), LogTimeout, cancellationToken) is "";
 
     /// <summary>Returns the last message of etcd's log on a member's host; empty if the host does not respond in time.</summary>
     public async Task<string> LogAsync(
         EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken, TimeSpan? maxAge = null)
-        => await hosts.TryQueryAsync(member, EtcdLog.Query(topology, member, maxAge), LogTime, cancellationToken) ?? "";
+        => await hosts.TryQueryAsync(member, EtcdLog.Query(topology, member, maxAge), LogTimeout, cancellationToken) ?? "";
 }

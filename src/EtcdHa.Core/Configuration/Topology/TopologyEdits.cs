@@ -34,9 +34,10 @@ internal static class TopologyEdits
         {
             if (member.ExtraValue(topology, "cipher-suites") is { } suites && !suites.Contains(key, StringComparison.OrdinalIgnoreCase))
             {
-                throw new EtcdTopologyException(
-                    EtcdError.CipherSuitesIncompatible, member, suites, algorithm.KubeadmName())
-                { Subject = member };
+                throw new EtcdTopologyException(EtcdError.CipherSuitesIncompatible, member, suites, algorithm.KubeadmName())
+                {
+                    Subject = member,
+                };
             }
         }
 

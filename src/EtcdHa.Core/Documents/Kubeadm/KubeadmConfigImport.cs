@@ -165,9 +165,10 @@ internal static partial class KubeadmConfigImport
         KubeadmMember[]? same = members.GroupBy(m => m.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.ToArray();
         if (same is [{ } one, { } other, ..])
         {
-            throw new EtcdTopologyException(
-                EtcdError.KubeadmConfigMemberDuplicate, one.Name, one.Source, other.Source)
-            { Subject = other.Source };
+            throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberDuplicate, one.Name, one.Source, other.Source)
+            {
+                Subject = other.Source,
+            };
         }
     }
 

@@ -59,8 +59,8 @@ internal static class KubeletSettingsResolver
     {
         if (endpoint is not null)
         {
-            if (!endpoint.StartsWith("unix:///", StringComparison.Ordinal) || endpoint.EndsWith('/')
-                || endpoint.Any(c => char.IsControl(c) || char.IsWhiteSpace(c)))
+            bool isSocketUrl = endpoint.StartsWith("unix:///", StringComparison.Ordinal) && !endpoint.EndsWith('/');
+            if (!isSocketUrl || endpoint.Any(c => char.IsControl(c) || char.IsWhiteSpace(c)))
             {
                 throw new EtcdHostException(EtcdError.ContainerRuntimeEndpointInvalid, host, endpoint) { Subject = host };
             }
@@ -111,21 +111,22 @@ internal static class KubeletSettingsResolver
                 + "The kubelet cannot start etcd without a runtime.");
         }
 
+        // A runtime that is left here does not serve the CRI. Return it, so that the caller can report why.
         return found is [var unusable, ..] ? unusable : null;
     }
 
     private static EtcdKubeletGeneration GenerationOf(string host, KubeletOptions options, string version, KubeletRelease? release)
     {
-        EtcdKubeletGeneration fitting = release?.Generation ?? EtcdKubeletGeneration.ConfigFile;
-        (string Flag, KubeletRelease Since)? removed = options.Generation switch
+        EtcdKubeletGeneration suitable = release?.Generation ?? EtcdKubeletGeneration.ConfigFile;
+        (string Name, KubeletRelease Since)? removed = options.Generation switch
         {
             EtcdKubeletGeneration.Flags113 => ("--allow-privileged", KubeletRelease.WithoutAllowPrivileged),
             EtcdKubeletGeneration.Flags123 => ("--container-runtime", KubeletRelease.WithoutContainerRuntime),
             _ => null,
         };
-        if (removed is { } gone && release >= gone.Since)
+        if (removed is { } flag && release >= flag.Since)
         {
-            throw new EtcdHostException(EtcdError.KubeletFlagRemoved, host, version, options.Generation, gone.Flag, gone.Since, fitting)
+            throw new EtcdHostException(EtcdError.KubeletFlagRemoved, host, version, options.Generation, flag.Name, flag.Since, suitable)
             {
                 Subject = host,
             };
@@ -134,10 +135,10 @@ internal static class KubeletSettingsResolver
         if (options.Generation == EtcdKubeletGeneration.ConfigFile && release < KubeletRelease.WithoutContainerRuntime)
         {
             KubeletRelease first = KubeletRelease.WithoutContainerRuntime;
-            throw new EtcdHostException(EtcdError.KubeletFieldUnsupported, host, version, first, fitting) { Subject = host };
+            throw new EtcdHostException(EtcdError.KubeletFieldUnsupported, host, version, first, suitable) { Subject = host };
         }
 
-        return options.Generation == EtcdKubeletGeneration.Auto ? fitting : options.Generation;
+        return options.Generation == EtcdKubeletGeneration.Auto ? suitable : options.Generation;
     }
 
     private static string? EndpointOf(KubeletOptions options, EtcdKubeletGeneration generation, ObservedRuntime? runtime)
@@ -162,11 +163,13 @@ internal static class KubeletSettingsResolver
     {
         if (runtime?.CgroupDriver is { } actual && actual != given)
         {
-            if (!(runtime.ReportsDriver && release >= KubeletRelease.WithDriverFromRuntime))
+            bool usesRuntimeDriver = runtime.ReportsDriver && release >= KubeletRelease.WithDriverFromRuntime;
+            if (!usesRuntimeDriver)
             {
-                throw new EtcdHostException(
-                    EtcdError.CgroupDriverMismatch, host, given, runtime, actual, runtime.DriverSetting)
-                { Subject = host };
+                throw new EtcdHostException(EtcdError.CgroupDriverMismatch, host, given, runtime, actual, runtime.DriverSetting)
+                {
+                    Subject = host,
+                };
             }
 
             warnings.Add($"the kubelet gets its cgroup driver ({actual}) from {runtime}. The configured driver {given} has no effect.");

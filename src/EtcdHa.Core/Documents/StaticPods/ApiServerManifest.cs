@@ -50,7 +50,7 @@ internal sealed class ApiServerManifest
     }
 
     public static IReadOnlyList<string> ServersOf(IEnumerable<string> arguments)
-        => ServersOf(EtcdCommandLine.Flags(arguments).Select(f => (Normal(f.Name), f.Value)));
+        => ServersOf(EtcdCommandLine.Flags(arguments).Select(f => (NormalizeName(f.Name), f.Value)));
 
     /// <summary>Returns the manifest with new etcd endpoints. The rest is preserved byte for byte.</summary>
     /// <param name="files">The flags to add if the manifest lacks them.</param>
@@ -58,25 +58,26 @@ internal sealed class ApiServerManifest
     public string? With(IReadOnlyList<string> servers, IReadOnlyList<(string Name, string Value)> files)
     {
         string[] lines = _text.Split('\n');
-        Flag[] named = [.. _flags.Where(f => f.Name == ServersFlag)];
-        if (!named.SelectMany(f => f.Words).All(w => SourceOf(lines, w) is not null))
+        Flag[] serverFlags = [.. _flags.Where(f => f.Name == ServersFlag)];
+        if (!serverFlags.SelectMany(f => f.Words).All(w => SourceOf(lines, w) is not null))
         {
             return null;
         }
 
-        YamlScalar word = named[0].Words[^1];
+        YamlScalar word = serverFlags[0].Words[^1];
         (string before, string source, string after) = SourceOf(lines, word)!.Value;
-        string value = (named[0].Words.Count == 1 ? word.Value[..(word.Value.IndexOf('=', StringComparison.Ordinal) + 1)] : "")
-            + string.Join(',', servers);
-        string written = word.IsPlain ? value : source[0] + value + source[0];
+        bool hasNameInWord = serverFlags[0].Words.Count == 1;
+        string prefix = hasNameInWord ? word.Value[..(word.Value.IndexOf('=', StringComparison.Ordinal) + 1)] : "";
+        string value = prefix + string.Join(',', servers);
+        string quotedValue = word.IsPlain ? value : source[0] + value + source[0];
         string[] added = [.. files.Where(f => this[f.Name] is null).Select(f => $"{before}--{f.Name}={f.Value}")];
-        HashSet<int> removed = [.. named.Skip(1).SelectMany(f => f.Words).Select(w => w.Line - 1)];
+        HashSet<int> removed = [.. serverFlags.Skip(1).SelectMany(f => f.Words).Select(w => w.Line - 1)];
         List<string> result = [];
         for (int i = 0; i < lines.Length; i++)
         {
             if (i == word.Line - 1)
             {
-                result.Add(before + written + after);
+                result.Add(before + quotedValue + after);
                 result.AddRange(added);
             }
             else if (!removed.Contains(i))
@@ -114,7 +115,7 @@ internal sealed class ApiServerManifest
                 continue;
             }
 
-            string name = Normal(parts[0].TrimStart('-'));
+            string name = NormalizeName(parts[0].TrimStart('-'));
             bool valueFollows = parts.Length == 1 && i + 1 < words.Length && !words[i + 1].Value.StartsWith('-');
             if (valueFollows)
             {
@@ -128,14 +129,13 @@ internal sealed class ApiServerManifest
         }
     }
 
-    private static string Normal(string name) => name.Replace('_', '-');
+    private static string NormalizeName(string name) => name.Replace('_', '-');
 
     private static IEnumerable<YamlScalar> Words(YamlTree container, string name)
         => (Field(container, name) as YamlList)?.Items.OfType<YamlScalar>() ?? [];
 
     private static YamlTree? Field(YamlTree? tree, string name) => ManifestDifference.Field(tree, name);
 
-    /// <summary>A flag in the API server's command line.</summary>
     /// <param name="Words">One argument for <c>--name=value</c>, two for <c>--name value</c>.</param>
     private sealed record Flag(string Name, string Value, IReadOnlyList<YamlScalar> Words);
 }

@@ -13,10 +13,10 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>Manages the scheduled backups that systemd timers take on the members' hosts.</summary>
 internal sealed class BackupSchedule(ClusterContext context)
 {
-    private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMinutes(1);
 
     // Short, so that a host that is down does not hold up the command.
-    private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Queries each host once for the status of its scheduled backups.</summary>
     /// <param name="queryLimit">A host that has not answered when this token is canceled gets the state Unknown.</param>
@@ -113,8 +113,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         {
             context.Events.Progress(member, "Removing the timer");
             HostSession session = await context.Hosts.OpenAsync(member, token);
-            RemoteOutput answer = await session.ChangeAsync("remove the timer", BackupUnits.Remove, ShortTime, token);
-            foreach (string path in answer.ThrowIfFailed().Answer.Values("removed"))
+            RemoteOutput output = await session.ChangeAsync("remove the timer", BackupUnits.Remove, ShortTimeout, token);
+            foreach (string path in output.ThrowIfFailed().Answer.Values("removed"))
             {
                 context.Events.Verbose($"{session.HostName}: {EtcdChange.Removed} {path}");
             }
@@ -146,7 +146,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
 
         ScheduledBackups?[] found = await Task.WhenAll(
-            members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
+            members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTimeout, cancellationToken)));
         EtcdBackupScheduleSettings? schedule =
             BackupScheduleRules.Safest(found.Where(host => host?.IsEnabled == true).Select(host => host!.Settings));
         return schedule is null ? current : Record(current, schedule);
@@ -168,7 +168,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
         // Only the leader's host takes backups, so all recent backups may be on a host that was just removed.
-        using var queryLimit = new CancellationTokenSource(QueryTime);
+        using var queryLimit = new CancellationTokenSource(QueryTimeout);
         EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, queryLimit.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
         {
@@ -218,7 +218,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, RunEvents reported, CancellationToken cancellationToken)
     {
         // Wait longer than the backup service's own systemd timeout.
-        TimeSpan timeout = BackupUnits.RunTime(schedule) + (2 * ShortTime);
+        TimeSpan timeout = BackupUnits.RunTime(schedule) + (2 * ShortTimeout);
         ConcurrentBag<EtcdMember> followers = [];
         await context.With(reported).ForEachHostAsync(members, async (member, token) =>
         {

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>Installs the topology's backup schedule on one host: writes the script and the systemd units, and starts the timer.</summary>
 internal static class BackupTimerInstaller
 {
-    private static readonly TimeSpan EnableTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan EnableTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Queries the changes that the host needs: one entry per step, with the timer last.</summary>
     public static HostQuery<IReadOnlyList<StepChange>> Query(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
@@ -42,7 +42,7 @@ internal static class BackupTimerInstaller
         return true;
 
         async Task EnableAsync()
-            => (await session.ChangeAsync("start the timer", BackupUnits.Enable, EnableTime, cancellationToken)).ThrowIfFailed();
+            => (await session.ChangeAsync("start the timer", BackupUnits.Enable, EnableTimeout, cancellationToken)).ThrowIfFailed();
     }
 
     private static IReadOnlyList<StepChange> Decide(IReadOnlyList<StepChange> files, ScheduledBackups found)

@@ -75,7 +75,9 @@ internal static class EncryptedSnapshot
                 catch (Exception e) when (e is EndOfStreamException or CryptoException)
                 {
                     throw new EtcdStagingException(e, EtcdError.SnapshotDecryptionFailed, path, "the file is truncated or damaged")
-                    { Subject = path };
+                    {
+                        Subject = path,
+                    };
                 }
             },
             part =>
@@ -118,9 +120,10 @@ internal static class EncryptedSnapshot
                 }
             }
 
-            throw new EtcdCertificateException(
-                EtcdError.RecipientKeyInvalid, path, "the file contains no PEM private key")
-            { Subject = path };
+            throw new EtcdCertificateException(EtcdError.RecipientKeyInvalid, path, "the file contains no PEM private key")
+            {
+                Subject = path,
+            };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
         {

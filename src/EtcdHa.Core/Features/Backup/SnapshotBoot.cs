@@ -25,8 +25,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     // The free space needed in addition to the snapshot's data. The write-ahead log uses 128 MB; the rest is left for other processes.
     private const long ReserveBytes = 1 << 30;
 
-    private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan LongTime = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromMinutes(30);
 
     // The name needs no quoting in a shell script.
     private readonly string _folder = "/var/lib/etcdha/boot." + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
@@ -49,12 +49,12 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         try
         {
             RemoteOutput begun = await session.RunAsync(
-                "prepare the snapshot test", PrepareScript(own.Id, file.Length), ShortTime, cancellationToken);
+                "prepare the snapshot test", PrepareScript(own.Id, file.Length), ShortTimeout, cancellationToken);
             begun.ThrowIfNotWritten();
             await RemoteFile.UploadAsync(session, file, sha256, $"{_folder}/snapshot.db", progress, cancellationToken);
-            RemoteOutput answer = await session.RunAsync(
-                "start a test etcd from the snapshot", BootScript(tools, hasChecksum), LongTime, cancellationToken);
-            return answer.ExitCode == 0 ? Read(answer.Answer) : throw NotBooted(RemoteText.LastLines(answer.ErrorOutput.Span));
+            RemoteOutput output = await session.RunAsync(
+                "start a test etcd from the snapshot", BootScript(tools, hasChecksum), LongTimeout, cancellationToken);
+            return output.ExitCode == 0 ? Read(output.Answer) : throw NotBooted(RemoteText.LastLines(output.ErrorOutput.Span));
         }
         finally
         {
@@ -93,7 +93,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     private string BootScript(EtcdTools tools, bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
         {{tools.Functions(_folder)}}
-        pid= watcher= tool={{tools.Program}} timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
+        pid= watcher= tool={{tools.Program}} timeout={{LongTimeout.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
         {{PosixShell.AtExit($"kill $pid $watcher 2>/dev/null || :; wait; rm -rf -- {_folder}")}}
         {{ShellScript.Load("boot-snapshot.sh")}}
         """).ReplaceLineEndings("\n");
@@ -122,7 +122,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     {
         try
         {
-            await session.RunAsync("remove the snapshot", $"rm -rf -- {_folder}\n", ShortTime, CancellationToken.None);
+            await session.RunAsync("remove the snapshot", $"rm -rf -- {_folder}\n", ShortTimeout, CancellationToken.None);
         }
         catch (EtcdHaException)
         {

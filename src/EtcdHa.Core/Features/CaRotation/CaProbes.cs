@@ -31,15 +31,16 @@ internal sealed class CaProbes(
             select (Url: url, client.IsTargetCa, client.Credentials);
         try
         {
-            return await Task.WhenAll(probes.Select(async client => new EtcdCaProbe
+            return await Task.WhenAll(probes.Select(async probe => new EtcdCaProbe
             {
-                Url = client.Url,
-                IsTargetCa = client.IsTargetCa,
-                IsAccepted = await QueryAsync(member, new Uri(client.Url), client.Credentials, limit.Token),
+                Url = probe.Url,
+                IsTargetCa = probe.IsTargetCa,
+                IsAccepted = await QueryAsync(member, new Uri(probe.Url), probe.Credentials, limit.Token),
             }));
         }
         catch (EtcdConnectionException)
         {
+            // A cancelled probe also fails with a connection error. Report the operator's cancellation instead.
             cancellationToken.ThrowIfCancellationRequested();
             throw;
         }

@@ -17,7 +17,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private string Target => request.IsRollback ? "the old CA" : "the new CA";
 
-    private string Outgoing => request.Outgoing;
+    private string Outgoing => request.OutgoingCaText;
 
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 

@@ -18,6 +18,5 @@ internal sealed record RotationRequest
     /// <summary>-KnownClient: the clients that the operator will switch to the new CA manually.</summary>
     public IReadOnlyCollection<IPAddress> KnownClients { get; init; } = [];
 
-    /// <summary>The CA that is removed, as messages name it.</summary>
-    public string Outgoing => IsRollback ? "the new CA" : "the old CA";
+    public string OutgoingCaText => IsRollback ? "the new CA" : "the old CA";
 }

@@ -125,7 +125,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
         }
 
-        return [.. issued.Select(one => Row(session, renewal, one.Key, one.Value, shown.GetValueOrDefault(one.Key)))];
+        return [.. issued.Select(pair => Row(session, renewal, pair.Key, pair.Value, shown.GetValueOrDefault(pair.Key)))];
     }
 
     /// <summary>Replaces the certificates without verification, for a member that rejects all clients until it is restarted.</summary>

@@ -133,7 +133,9 @@ internal sealed class RenewalInspector(ClusterContext context)
             throw new EtcdHostException(
                 EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others),
                 context.Topology.CertificatesDirectory)
-            { Subject = member };
+            {
+                Subject = member,
+            };
         }
     }
 

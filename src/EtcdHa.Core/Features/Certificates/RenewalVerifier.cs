@@ -101,14 +101,18 @@ internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector i
             {
                 throw new EtcdCertificateException(
                     EtcdError.CertificateNotReloaded, member, other.Url, serials[other.Name], issued[other.Name].SerialNumber)
-                { Subject = member };
+                {
+                    Subject = member,
+                };
             }
 
             if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException(
                     EtcdError.RenewalVerificationFailed, member, context.Settings.HealthTimeout.TotalSeconds, why)
-                { Subject = member };
+                {
+                    Subject = member,
+                };
             }
         }
     }

@@ -21,8 +21,8 @@ internal sealed class ApiServerHost(
     : IApiServer
 {
     // A kubelet normally starts the new pod within a few seconds after the old pod has exited.
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan KubeletRestartTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KubeletRestartTimeout = TimeSpan.FromSeconds(60);
 
     private HostApiServer? _found;
 
@@ -158,7 +158,7 @@ internal sealed class ApiServerHost(
                 {
                     seenAt = clock.GetTimestamp();
                 }
-                else if (!isKubeletRestarted && now.IsKubeletRunning && clock.GetElapsedTime(seenAt) >= StartTime)
+                else if (!isKubeletRestarted && now.IsKubeletRunning && clock.GetElapsedTime(seenAt) >= StartTimeout)
                 {
                     isKubeletRestarted = true;
                     await RestartKubeletAsync(cancellationToken);
@@ -199,7 +199,7 @@ internal sealed class ApiServerHost(
         try
         {
             RemoteOutput restarted = await session.ChangeAsync(
-                "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", KubeletRestartTime, cancellationToken);
+                "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", KubeletRestartTimeout, cancellationToken);
             restarted.ThrowIfFailed();
         }
         catch (EtcdHaException e)

@@ -68,10 +68,10 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         {
             string path = UnixPath.Join(Topology.CertificatesDirectory, $"{KubeadmCertificates.ApiServerClientName}.key");
             HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
-            RemoteOutput answer = await session.RunAsync(
+            RemoteOutput output = await session.RunAsync(
                 "read the API server's client key", $"cat {PosixShell.Quote(path)}\n", TimeSpan.FromSeconds(30), cancellationToken,
                 repeatable: true);
-            _keyFromHost = answer.ExitCode == 0 ? answer.Output.ToArray() : null;
+            _keyFromHost = output.ExitCode == 0 ? output.Output.ToArray() : null;
         }
 
         _ = Read();

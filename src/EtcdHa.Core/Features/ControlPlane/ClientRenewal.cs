@@ -18,7 +18,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 internal sealed class ClientRenewal(
     EtcdTopology topology, string stagingPath, HostSession session, HealthProbe fromThere, OperationLog log, TimeProvider clock)
 {
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
     private readonly StagingFolder _folder = new(stagingPath);
     private EtcdCertificateStatus? _old;
@@ -107,7 +107,7 @@ internal sealed class ClientRenewal(
     {
         using EtcdClientCredentials credentials = CredentialsOf(client);
         IReadOnlyList<EtcdEndpointHealth> answers =
-            await fromThere.CheckAllAsync(topology, new EtcdAccess(credentials, AnswerTime), cancellationToken);
+            await fromThere.CheckAllAsync(topology, new EtcdAccess(credentials, AnswerTimeout), cancellationToken);
         return [.. answers.Select(row => row with { StagingPath = stagingPath })];
     }
 

@@ -18,7 +18,7 @@ internal sealed class KubeadmConfigMap
     private const string PreviousAnnotation = "etcdha/configuration-before-migration";
     private const string Kubectl = "timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s";
 
-    private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
 
     private readonly JsonNode _object;
 
@@ -75,9 +75,9 @@ internal sealed class KubeadmConfigMap
         JsonNode changed = _object.DeepClone();
         changed["data"]![Field] = text;
         string json = Convert.ToBase64String(Encoding.UTF8.GetBytes(changed.ToJsonString()));
-        RemoteOutput answer = await session.ChangeAsync(
-            "write kubeadm's configuration", $"printf %s {json} | base64 -d | {Kubectl} replace -f -\n", WriteTime, cancellationToken);
-        return answer.ExitCode == 0;
+        RemoteOutput output = await session.ChangeAsync(
+            "write kubeadm's configuration", $"printf %s {json} | base64 -d | {Kubectl} replace -f -\n", WriteTimeout, cancellationToken);
+        return output.ExitCode == 0;
     }
 
     private static JsonNode? JsonOf(HostAnswer answer) => answer.Value("configmap") is { Length: > 0 } text

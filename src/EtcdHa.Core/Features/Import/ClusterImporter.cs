@@ -36,7 +36,7 @@ internal sealed record ImportedCluster(
 /// <param name="context">Its topology is the one that the operator supplied. An import starts from the first member.</param>
 internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient etcd, bool isRefresh)
 {
-    private static readonly TimeSpan KeyTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan KeyTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly EtcdError[] HostIsDown =
         [EtcdError.SshConnectTimeout, EtcdError.SshHostUnreachable, EtcdError.SshUnreachableFromJumpHost, EtcdError.EtcdNotRunning];
@@ -72,9 +72,9 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         foreach (ObservedHost host in found.Hosts)
         {
             HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
-            RemoteOutput answer = await session.RunAsync(
-                "read the CA's key", $"cat {PosixShell.Quote(host.CaKeyPath)}\n", KeyTime, cancellationToken, repeatable: true);
-            byte[] key = answer.ExitCode == 0 ? answer.Output.ToArray() : [];
+            RemoteOutput output = await session.RunAsync(
+                "read the CA's key", $"cat {PosixShell.Quote(host.CaKeyPath)}\n", KeyTimeout, cancellationToken, repeatable: true);
+            byte[] key = output.ExitCode == 0 ? output.Output.ToArray() : [];
             if (key.Length > 0 && CertificateChecks.IsKeyOf(found.Certificates.CaPem, CertificateKey.FromPem(key)))
             {
                 return key;

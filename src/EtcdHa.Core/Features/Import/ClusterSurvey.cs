@@ -17,7 +17,7 @@ namespace EtcdHa.Core.Features.Import;
 internal sealed class ClusterSurvey(
     ClusterContext context, IEtcdHealthClient etcd, Func<HostSession, EtcdMember, CancellationToken, Task<ObservedHost>> inspect)
 {
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, ObservedHost> _hosts = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Exception> _failures = new(StringComparer.Ordinal);
@@ -105,7 +105,7 @@ internal sealed class ClusterSurvey(
             try
             {
                 var probe = new HealthProbe(etcd, isDirect ? null : context.Ssh.Connector, context.Ssh.Targets);
-                return await query(probe, endpoint, new(credentials, AnswerTime));
+                return await query(probe, endpoint, new(credentials, AnswerTimeout));
             }
             catch (EtcdHaException e) when (e is EtcdClusterException or EtcdSshException)
             {

@@ -110,7 +110,7 @@ internal static partial class FirstTopology
         }
 
         foreach (IGrouping<string, ObservedHost> same in found.Where(host => host.Service is not null)
-            .GroupBy(host => string.Join(", ", host.Service!.For(EtcdImage.For(topology)).LeftOut)).Where(g => g.Key.Length > 0))
+            .GroupBy(host => string.Join(", ", host.Service!.Partition(EtcdImage.For(topology)).LeftOut)).Where(g => g.Key.Length > 0))
         {
             yield return $"These etcd settings of {string.Join(", ", same.Select(host => host.Name))} were not imported, because they "
                 + $"may not work in a static pod on another host: {same.Key}. If the new members of a migration need them, add them to "

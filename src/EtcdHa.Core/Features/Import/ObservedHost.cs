@@ -211,7 +211,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         }
 
         IEnumerable<EtcdNameValue> flags = ServiceSettings.MemberFlags.Where(flag => Settings[flag] is not null)
-            .Select(flag => new EtcdNameValue(flag, Settings[flag]!)).Concat(Service.For(image).Portable);
+            .Select(flag => new EtcdNameValue(flag, Settings[flag]!)).Concat(Service.Partition(image).Portable);
         string command = string.Join(", ", flags.Select(flag => YamlText.Quoted($"--{flag.Name}={flag.Value}")));
         return $$"""
             spec:

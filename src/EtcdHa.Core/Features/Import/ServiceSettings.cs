@@ -42,7 +42,8 @@ internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
         answer => Read(
             process.Arguments, (Decode(answer.Value("service-variables")) ?? "").Split('\n'), Decode(answer.Value("service-config"))));
 
-    /// <param name="config">The text of etcd's configuration file; null if there is none. With a file, etcd ignores the rest.</param>
+    /// <param name="config">The text of etcd's configuration file; null if there is none. If there is a file, etcd ignores its arguments
+    /// and its environment.</param>
     public static ServiceSettings Read(IEnumerable<string> arguments, IEnumerable<string> environment, string? config)
     {
         IEnumerable<EtcdNameValue> all = config is not null ? OfConfig(config) : EtcdCommandLine.Read(arguments, environment, []).All;
@@ -51,17 +52,17 @@ internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
 
     /// <summary>Divides the settings other than <see cref="MemberFlags"/> by whether a static pod on another host can use them.</summary>
     /// <param name="image">The image that the static pod runs.</param>
-    public (EtcdNameValue[] Portable, string[] LeftOut) For(string image)
+    public (EtcdNameValue[] Portable, string[] LeftOut) Partition(string image)
     {
-        var pod = new EtcdTopology
+        var topology = new EtcdTopology
         {
             Members = [],
             KubernetesVersion = KubernetesReleases.NewestVersion,
             ImageTag = EtcdImage.Parse(image)?.Tag,
         };
-        ILookup<bool, EtcdNameValue> settings = All.Except(Implied)
-            .Where(s => !MemberFlags.Contains(s.Name) && s.Name is not ("initial-advertise-peer-urls" or "force-new-cluster" or "version"))
-            .ToLookup(IsPortable);
+        IEnumerable<EtcdNameValue> candidates = All.Except(Implied)
+            .Where(s => !MemberFlags.Contains(s.Name) && s.Name is not ("initial-advertise-peer-urls" or "force-new-cluster" or "version"));
+        ILookup<bool, EtcdNameValue> settings = candidates.ToLookup(IsPortable);
         return ([.. settings[true]], [.. settings[false].Select(s => s.Name)]);
 
         bool IsPortable(EtcdNameValue setting)
@@ -78,7 +79,8 @@ internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
                 return false;
             }
 
-            return etcd.Minor < 6 || EtcdFlagConflicts.Find([setting, .. VersionGate.DefaultArguments(pod)]) is null;
+            // etcd 3.6 exits if a flag is set under both its experimental name and its new name.
+            return etcd.Minor < 6 || EtcdFlagConflicts.Find([setting, .. VersionGate.DefaultArguments(topology)]) is null;
         }
     }
 

@@ -14,13 +14,12 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal static class HostKubeadm
 {
-    // The scripts' exit codes for a host without kubeadm, without kubeadmcfg.yaml, and without unshare.
-    private const int Missing = 71;
+    private const int KubeadmMissing = 71;
     private const int ConfigMissing = 72;
     private const int UnshareMissing = 73;
 
-    private static readonly string Version = $$"""
-        command -v kubeadm >/dev/null || exit {{Missing}}
+    private static readonly string VersionScript = $$"""
+        command -v kubeadm >/dev/null || exit {{KubeadmMissing}}
         version=$(kubeadm version -o short)
         printf 'version|%s\n' "$version"
 
@@ -36,7 +35,7 @@ internal static class HostKubeadm
     public static async Task<(string Version, string Manifest)> ManifestAsync(
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
-        string script = StatScript.Identity + Version + $$"""
+        string script = StatScript.Identity + VersionScript + $$"""
             [ -f "$home/kubeadmcfg.yaml" ] || exit {{ConfigMissing}}
             command -v unshare >/dev/null || exit {{UnshareMissing}}
             # Folders that kubeadm creates or needs are removed afterwards, unless they already existed.
@@ -53,16 +52,16 @@ internal static class HostKubeadm
             printf 'manifest|%s\n' "$written"
             exit $status
             """;
-        RemoteOutput answer = await session.RunAsync("generate the manifest with kubeadm", script, CommandTimeout, cancellationToken);
-        string version = answer.Answer.Value("version") ?? "";
-        return answer.ExitCode switch
+        RemoteOutput output = await session.RunAsync("generate the manifest with kubeadm", script, CommandTimeout, cancellationToken);
+        string version = output.Answer.Value("version") ?? "";
+        return output.ExitCode switch
         {
-            0 => (version, Encoding.UTF8.GetString(Convert.FromBase64String(answer.Answer.Value("manifest") ?? ""))),
-            Missing => throw Error(EtcdError.KubeadmNotFound),
+            0 => (version, Encoding.UTF8.GetString(Convert.FromBase64String(output.Answer.Value("manifest") ?? ""))),
+            KubeadmMissing => throw Error(EtcdError.KubeadmNotFound),
             ConfigMissing => throw Error(EtcdError.KubeadmConfigMissing, MemberSteps.KubeadmConfigPath),
             UnshareMissing => throw Error(EtcdError.RemoteToolNotFound, "unshare (package util-linux)"),
             _ => throw Error(
-                EtcdError.KubeadmFailed, version, target.Topology.KubernetesVersion, RemoteText.LastLines(answer.ErrorOutput.Span)),
+                EtcdError.KubeadmFailed, version, target.Topology.KubernetesVersion, RemoteText.LastLines(output.ErrorOutput.Span)),
         };
 
         EtcdHostException Error(EtcdError id, params object?[] arguments)
@@ -79,21 +78,22 @@ internal static class HostKubeadm
         string host = target.ToString();
         await using var link = new HostLink(connector, target);
         RemoteShell shell = await link.ConnectAsync(null, cancellationToken);
-        string script = Version + $"""
+        string script = VersionScript + $"""
             version={version?.ToString() ?? "$version"}
             images=$(kubeadm config images list --kubernetes-version "$version")
             printf 'kubernetes|%s\n' "$version"
             printf 'image|%s\n' $images
             """;
-        RemoteOutput answer =
+        RemoteOutput output =
             await shell.RunAsync(new RemoteScript("list kubeadm's images", script) { Timeout = CommandTimeout }, cancellationToken);
-        return answer.ExitCode switch
+        return output.ExitCode switch
         {
-            0 => [.. answer.Answer.Values("image").Select(image => Read(image, answer.Answer.Value("kubernetes") ?? ""))],
-            Missing => throw new EtcdHostException(EtcdError.KubeadmNotFound, host) { Subject = host },
-            _ => throw new EtcdHostException(
-                EtcdError.KubeadmImagesFailed, host, RemoteText.LastLines(answer.ErrorOutput.Span))
-            { Subject = host },
+            0 => [.. output.Answer.Values("image").Select(image => Read(image, output.Answer.Value("kubernetes") ?? ""))],
+            KubeadmMissing => throw new EtcdHostException(EtcdError.KubeadmNotFound, host) { Subject = host },
+            _ => throw new EtcdHostException(EtcdError.KubeadmImagesFailed, host, RemoteText.LastLines(output.ErrorOutput.Span))
+            {
+                Subject = host,
+            },
         };
     }
 

@@ -152,9 +152,10 @@ internal static class StaticPodInstaller
         ];
         if (findings.Length > 0)
         {
-            throw new EtcdHostException(
-                EtcdError.MemberFilesInvalid, target.HostName, string.Join("; ", findings))
-            { Subject = target.Member };
+            throw new EtcdHostException(EtcdError.MemberFilesInvalid, target.HostName, string.Join("; ", findings))
+            {
+                Subject = target.Member,
+            };
         }
     }
 }

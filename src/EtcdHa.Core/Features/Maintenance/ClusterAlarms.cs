@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGuard)
 {
     // NOSPACE is cleared only below this fraction of the quota. With a fuller database, the next writes would raise the alarm again.
-    private const double MostOfQuota = 0.9;
+    private const double MaxQuotaFraction = 0.9;
 
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member is healthy. <c>AlarmListFailed</c>: the request for
     /// the alarms failed.</exception>
@@ -114,7 +114,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         EtcdDefragmentation[] full =
         [
             .. view.Quorum.Members.Select(m => Defragmentation.Of(view, m.Member!))
-                .Where(d => d.Quota is null || d.SizeBefore > d.Quota * MostOfQuota),
+                .Where(d => d.Quota is null || d.SizeBefore > d.Quota * MaxQuotaFraction),
         ];
         if (full.Length > 0)
         {

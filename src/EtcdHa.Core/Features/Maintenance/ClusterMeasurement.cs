@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// <summary>Reads each member's metrics through an SSH tunnel, because the metrics port is reachable only from the member's host.</summary>
 internal static class ClusterMeasurement
 {
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Quarter = TimeSpan.FromMinutes(15);
 
     /// <param name="interval">How long to observe the metrics. With zero, the totals since each member started are used.</param>
@@ -93,7 +93,7 @@ internal static class ClusterMeasurement
             UseProxy = false,
             ConnectCallback = async (to, token) => await host.ConnectAsync(to.DnsEndPoint.Host.Trim('[', ']'), to.DnsEndPoint.Port, token),
         };
-        using var client = new HttpClient(handler) { Timeout = AnswerTime };
+        using var client = new HttpClient(handler) { Timeout = AnswerTimeout };
         try
         {
             using HttpResponseMessage answer = await client.GetAsync(url, cancellationToken);
@@ -103,9 +103,10 @@ internal static class ClusterMeasurement
         catch (Exception e) when (e is HttpRequestException or SocketException or TaskCanceledException
             && !cancellationToken.IsCancellationRequested)
         {
-            throw new EtcdClusterException(
-                e, EtcdError.MetricsUnavailable, member.Name, url, e.GetBaseException().Message)
-            { Subject = member };
+            throw new EtcdClusterException(e, EtcdError.MetricsUnavailable, member.Name, url, e.GetBaseException().Message)
+            {
+                Subject = member,
+            };
         }
     }
 }

@@ -6,6 +6,7 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
@@ -13,7 +14,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorumGuard, DefragmentationPolicy policy)
 {
     // How long to wait for the backup service to stop. It exceeds the 90 seconds after which systemd kills a service.
-    private static readonly TimeSpan BackupEndTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan BackupStopTimeout = TimeSpan.FromMinutes(2);
 
     private double _bytesPerSecond = double.PositiveInfinity;
 
@@ -80,12 +81,12 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     private async Task<EtcdDefragmentation> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdDefragmentation before = Of(await quorumGuard.ObserveAsync([member], cancellationToken), member);
-        long data = before.InUse ?? before.SizeBefore;
+        long bytesInUse = before.InUse ?? before.SizeBefore;
         HostSession? session = null;
         try
         {
             session = await context.Hosts.OpenAsync(member, cancellationToken);
-            await RequireFreeSpaceAsync(session, member, data, cancellationToken);
+            await RequireFreeSpaceAsync(session, member, bytesInUse, cancellationToken);
         }
         catch (EtcdSshException e) when (!policy.IsOffline)
         {
@@ -97,37 +98,44 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         if (policy.IsOffline)
         {
             long start = context.Clock.GetTimestamp();
-            await MemberRestart.RunAsync(quorumGuard, session!, context.Topology, member, cancellationToken, isDefragmented: true);
+            await MemberRestart.RunAsync(quorumGuard, session!, context.Topology, member, cancellationToken, defragment: true);
             took = context.Clock.GetElapsedTime(start);
         }
-        else if (data / _bytesPerSecond > policy.MaxUnresponsiveTime.TotalSeconds)
+        else if (bytesInUse / _bytesPerSecond > policy.MaxUnresponsiveTime.TotalSeconds)
         {
-            string time = (data / _bytesPerSecond).ToString("0", CultureInfo.InvariantCulture);
+            string time = (bytesInUse / _bytesPerSecond).ToString("0", CultureInfo.InvariantCulture);
             throw new EtcdClusterException(EtcdError.DefragmentationTooSlow, member.Name, time) { Subject = member };
         }
         else
         {
             // A defragmentation would wait for a running backup's snapshot transfer, and etcd would block all requests meanwhile.
-            bool wasSaving = session is not null
-                && (await session.RunAsync("stop the running backup", BackupUnits.Stop, BackupEndTime, cancellationToken, repeatable: true))
-                    .ThrowIfFailed().Answer.Value("ended") is not null;
+            bool wasBackupStopped = session is not null && await StopBackupAsync(session, cancellationToken);
             try
             {
                 took = await quorumGuard.DefragmentAsync(member, cancellationToken);
             }
             finally
             {
-                if (wasSaving)
+                if (wasBackupStopped)
                 {
                     await RetryBackupAsync(member, cancellationToken);
                 }
             }
 
-            _bytesPerSecond = data / took.TotalSeconds;
+            _bytesPerSecond = bytesInUse / took.TotalSeconds;
         }
 
         ClusterView after = await quorumGuard.ObserveAsync([], cancellationToken);
-        return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
+        EtcdDefragmentation current = Of(after, member);
+        return before with { Status = EtcdChange.Updated, SizeAfter = current.SizeBefore, Duration = took };
+    }
+
+    // Returns false if no backup was running.
+    private static async Task<bool> StopBackupAsync(HostSession session, CancellationToken cancellationToken)
+    {
+        RemoteOutput output =
+            await session.RunAsync("stop the running backup", BackupUnits.Stop, BackupStopTimeout, cancellationToken, repeatable: true);
+        return output.ThrowIfFailed().Answer.Value("ended") is not null;
     }
 
     // Repeats the aborted backup on the leader's host. Also starts the service on the member's host, to clear the failed state that the
@@ -138,7 +146,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         foreach (EtcdMember host in new[] { leader, member }.DistinctBy(m => m.Name))
         {
             HostSession session = await context.Hosts.OpenAsync(host, cancellationToken);
-            await session.RunAsync("take the backup", BackupUnits.Start, BackupEndTime, cancellationToken, repeatable: true);
+            await session.RunAsync("take the backup", BackupUnits.Start, BackupStopTimeout, cancellationToken, repeatable: true);
         }
     }
 

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Migration;
 /// <summary>The observation and the phases that a migration and its undo share.</summary>
 internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationState>
 {
-    private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
 
     private readonly bool _isUndo;
 
@@ -107,7 +107,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
         foreach (EtcdMember member in members)
         {
             IReadOnlyList<IPAddress>? connected = await Context.Hosts.TryQueryAsync(
-                member, ClientConnections.Query(member.EffectiveClientPort(Topologies.Combined)), QueryTime, cancellationToken);
+                member, ClientConnections.Query(member.EffectiveClientPort(Topologies.Combined)), QueryTimeout, cancellationToken);
             seen.AddRange((connected ?? []).Where(c => !c.Equals(IPAddress.Parse(member.Address))).Select(client => (member.Name, client)));
         }
 

@@ -73,7 +73,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     /// <summary>
-    /// Writes the mark on each host, so that an interrupted restore can be resumed. Runs before a surviving member is stopped.
+    /// Writes the restore record on each host, so that an interrupted restore can be resumed. Runs before a surviving member is stopped.
     /// </summary>
     public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -156,13 +156,13 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
             await restorer.DeleteStaleFilesAsync(content.Sha256, token);
-            RestoreRecord? mark = await session.QueryAsync(RestoreRecord.Query(state.Desired), token);
-            if (mark is { IsReady: true })
+            RestoreRecord? restoreRecord = await session.QueryAsync(RestoreRecord.Query(state.Desired), token);
+            if (restoreRecord is { IsReady: true })
             {
                 return;
             }
 
-            if (mark is not { HasFile: true })
+            if (restoreRecord is not { HasFile: true })
             {
                 string size = EtcdHealthText.Size(content.Length);
                 await restorer.UploadAsync(
@@ -252,7 +252,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         DataPosition? position = state.Source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(
-                context.Hosts, state.Members.MaxBy(m => state.MarkOf(m) is not null)!, SnapshotPathOf(state), cancellationToken);
+                context.Hosts, state.Members.MaxBy(m => state.RecordOf(m) is not null)!, SnapshotPathOf(state), cancellationToken);
         await context.OnHostsAsync(
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
         if (restored.BackupSchedule is not null)
@@ -261,9 +261,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
         }
 
-        // The mark is written before the members start. If none of them could run yet, this command has started the cluster itself.
+        // The record is written before the members start. If none of them could run yet, this command has started the cluster itself.
         bool hadStarted = state.Pending.Length == 0
-            && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true } && state.Hosts[m.Name].IsInstalled);
+            && state.Members.Any(m => state.RecordOf(m) is { HasStarted: true } && state.Hosts[m.Name].IsInstalled);
         long written = 0;
         if (hadStarted && position?.Revision is { } old)
         {
@@ -307,9 +307,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         string listed = List(found.Members.Select(m => $"{m.Id}={string.Join(',', m.PeerUrls)}{(m.IsLearner ? " (learner)" : "")}"));
         if (!found.IsMemberListKnown || listed != planned)
         {
-            throw new EtcdClusterException(
-                EtcdError.RestoreMemberListMismatch, desired, found.IsMemberListKnown ? listed : "?", planned)
-            { Subject = found };
+            throw new EtcdClusterException(EtcdError.RestoreMemberListMismatch, desired, found.IsMemberListKnown ? listed : "?", planned)
+            {
+                Subject = found,
+            };
         }
 
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
@@ -344,7 +345,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // called at least once before the old data is moved aside.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
+        return _revisions ??= state.Members.Select(state.RecordOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
             ?? RestoreRevisions.After(
                 Math.Max(state.NewestKnownRevision, await Inspector.NewestKnownAsync(state, state.Members, cancellationToken)),
                 context.Clock.GetUtcNow());

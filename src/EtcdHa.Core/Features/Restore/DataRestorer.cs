@@ -16,15 +16,15 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="target">The member to restore. Its topology already has the initial-cluster-token of the restored cluster.</param>
 internal sealed class DataRestorer(HostSession session, MemberTarget target)
 {
-    private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan LongTime = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromMinutes(30);
 
     private EtcdTopology Topology => target.Topology;
 
     private string Begin => $"folder={PosixShell.Quote(RestoreRecord.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
 
     /// <summary>
-    /// Creates the working folder, with a mark that identifies this restore. The files of another restore are deleted, and a folder that
+    /// Creates the working folder, with a record that identifies this restore. The files of another restore are deleted, and a folder that
     /// EtcdHa did not create is renamed.
     /// </summary>
     public Task MarkAsync(string source, RestoreRevisions revisions, bool isDamaged, CancellationToken cancellationToken) => ChangeAsync(
@@ -42,7 +42,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         {{(isDamaged ? ": >" : "rm -f --")}} "$folder/damaged"
 
         """,
-        ShortTime, cancellationToken);
+        ShortTimeout, cancellationToken);
 
     /// <summary>
     /// Hard-links the member's database as snapshot.db. etcd must be stopped and stay stopped, so that the database no longer changes.
@@ -50,7 +50,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     public Task KeepDatabaseAsync(CancellationToken cancellationToken) => ChangeAsync(
         "keep the member's data",
         "if [ -e \"$data/member/snap/db\" ]; then ln -f -- \"$data/member/snap/db\" \"$folder/snapshot.db\"; fi\n",
-        ShortTime, cancellationToken);
+        ShortTimeout, cancellationToken);
 
     /// <summary>
     /// Deletes the files of an interrupted restore unless their snapshot has the checksum <paramref name="sha256"/>. A surviving member's
@@ -66,7 +66,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         fi
 
         """,
-        LongTime, cancellationToken);
+        LongTimeout, cancellationToken);
 
     /// <inheritdoc cref="RemoteFile.UploadAsync"/>
     public async Task UploadAsync(FileStream file, string sha256, Action<long> progress, CancellationToken cancellationToken)
@@ -80,7 +80,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             mv -T -- "$folder/snapshot.part" "$folder/snapshot.db"
 
             """,
-            LongTime, cancellationToken);
+            LongTimeout, cancellationToken);
     }
 
     /// <summary>Restores the snapshot into a new data directory on the member's host. The member's current data is not changed.</summary>
@@ -107,7 +107,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             mv -T -- "$folder/making" "$folder/data"
 
             """,
-            LongTime, cancellationToken);
+            LongTimeout, cancellationToken);
     }
 
     /// <summary>Renames the old data, and moves the restored data into its place. etcd must be stopped.</summary>
@@ -115,7 +115,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     public async Task SwapAsync(CancellationToken cancellationToken)
     {
         string log = MemberSteps.WalDirectory(Topology, target.Member);
-        RemoteOutput answer = await session.ChangeAsync(
+        RemoteOutput output = await session.ChangeAsync(
             "move the restored data into place",
             MoveAsideScript.Functions + Script($$"""
                 log={{PosixShell.Quote(log)}}
@@ -137,13 +137,13 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
                 rm -rf -- "$folder/data"
 
                 """),
-            ShortTime, cancellationToken);
-        if (answer.ExitCode == MoveAsideScript.InUse)
+            ShortTimeout, cancellationToken);
+        if (output.ExitCode == MoveAsideScript.InUse)
         {
             throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory) { Subject = target.Member };
         }
 
-        answer.ThrowIfFailed();
+        output.ThrowIfFailed();
     }
 
     /// <summary>
@@ -152,7 +152,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     /// </summary>
     public Task MarkStartedAsync(CancellationToken cancellationToken) => ChangeAsync(
         "record that the restored members are starting",
-        "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTime,
+        "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTimeout,
         cancellationToken);
 
     private string Script(string text) => Begin + text.ReplaceLineEndings("\n");

@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Features.Restore;
 /// them from bootstrapping an empty cluster.</param>
 internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList<EtcdMember> Empty)
 {
-    private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
     private enum State
     {
@@ -71,7 +71,7 @@ internal sealed record OldHosts(IReadOnlyList<EtcdMember> Running, IReadOnlyList
         ClusterContext context, EtcdTopology original, EtcdMember old, ClusterIdentity cluster, CancellationToken cancellationToken)
     {
         Task<InspectedHost?> overSsh =
-            context.Hosts.TryQueryAsync(ByAddress(old), InspectedHost.Query(original, old), ProbeTime, cancellationToken);
+            context.Hosts.TryQueryAsync(ByAddress(old), InspectedHost.Query(original, old), ProbeTimeout, cancellationToken);
         bool responds = await RespondsAsync(context, original with { Members = [old] }, cancellationToken);
         InspectedHost? host = await overSsh;
         await context.Hosts.CloseAsync(ByAddress(old));

@@ -17,7 +17,7 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="open">Connects to a control plane host.</param>
 internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarget, CancellationToken, Task<ControlPlaneHost>> open)
 {
-    private static readonly TimeSpan KubectlTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan KubectlTimeout = TimeSpan.FromSeconds(30);
 
     private readonly List<Server> _servers = [];
     private readonly List<string> _restarted = [];
@@ -240,7 +240,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         try
         {
             // kubectl connects through the load balancer, which may still send requests to an API server that has just restarted.
-            KubeadmConfigMap? found = await context.StartPoll(server.HasAdminConfig ? KubectlTime : TimeSpan.Zero).UntilAsync(
+            KubeadmConfigMap? found = await context.StartPoll(server.HasAdminConfig ? KubectlTimeout : TimeSpan.Zero).UntilAsync(
                 () => session.QueryAsync(KubeadmConfigMap.Query, cancellationToken), config => config is not null, cancellationToken);
             if (found is not null)
             {

@@ -47,7 +47,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     /// <c>EtcdToolUnavailable</c>, <c>RestoreDiskTooSmall</c>, <c>SurvivorDataMissing</c>.</exception>
     public void RequireRestorable(RestoreState state)
     {
-        if (state.Source.Survivor is { } survivor && state.MarkOf(survivor)?.HasFile != true
+        if (state.Source.Survivor is { } survivor && state.RecordOf(survivor)?.HasFile != true
             && state.Hosts.GetValueOrDefault(survivor.Name)?.Data.Metadata is null)
         {
             throw new EtcdClusterException(EtcdError.SurvivorDataMissing, survivor.Name) { Subject = survivor };

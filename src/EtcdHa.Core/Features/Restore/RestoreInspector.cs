@@ -106,20 +106,21 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     // Returns the state from which to resume an interrupted restore of the same source; null if none can be resumed.
     private static RestoreState? Resumed(RestoreState state, string? uid)
     {
-        RestoreRecord[] marks =
+        RestoreRecord[] restoreRecords =
         [
             .. state.Hosts.Values.Select(host => host.Restore).OfType<RestoreRecord>()
-                .Where(mark => mark.Source == IdOf(state.Source, Bootstrapped(state.Desired, mark.Token, uid))),
+                .Where(r => r.Source == IdOf(state.Source, Bootstrapped(state.Desired, r.Token, uid))),
         ];
-        if (marks.Length == 0)
+        if (restoreRecords.Length == 0)
         {
             return null;
         }
 
         // If some restored members have run while others are not restored yet, the restore must start again. The others would get the same
         // cluster ID, but older data.
-        RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token, uid) };
-        bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
+        RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, restoreRecords[0].Token, uid) };
+        bool hasRun = restoreRecords.Any(r => r.HasStarted)
+            || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.RecordOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
     }
 
@@ -199,7 +200,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     private async Task<bool> HasPassedRevisionAsync(RestoreState resumed, CancellationToken cancellationToken)
     {
         EtcdMember[] old = [.. resumed.Members.Where(m => !resumed.IsRestored(m))];
-        long? first = resumed.Members.Min(m => resumed.MarkOf(m)?.Revisions.First);
+        long? first = resumed.Members.Min(m => resumed.RecordOf(m)?.Revisions.First);
         return await NewestKnownAsync(resumed, old, cancellationToken) >= first;
     }
 

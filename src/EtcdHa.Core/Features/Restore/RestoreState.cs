@@ -6,8 +6,8 @@ using EtcdHa.Core.Host.DataDirectory;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The progress of a restore, as determined by inspecting the members' hosts.</summary>
-/// <param name="Desired">The restored cluster's topology, with a new initial-cluster-token and cluster ID, or those of a resumed
-/// restore.</param>
+/// <param name="Desired">The restored cluster's topology. Its initial-cluster-token and cluster ID are new, unless an interrupted
+/// restore is resumed.</param>
 /// <param name="Hosts">The hosts that can be reached, by member name.</param>
 internal sealed record RestoreState(
     EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, InspectedHost> Hosts)
@@ -32,7 +32,6 @@ internal sealed record RestoreState(
 
     public OldHosts OldHosts { get; init; } = OldHosts.None;
 
-    /// <summary>The members that need new certificates.</summary>
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
 
     /// <summary>The members whose hosts can be reached.</summary>
@@ -41,17 +40,17 @@ internal sealed record RestoreState(
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
     /// <summary>
-    /// The members whose data still has to be restored. A survivor's data can change until the survivor itself is restored, so until then
-    /// this includes the members that already have a copy.
+    /// The members whose data still has to be restored. The survivor's data can change until the survivor is restored, so earlier copies
+    /// may be outdated. All members are therefore pending until then.
     /// </summary>
-    public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
-        ? Members
-        : [.. Members.Where(m => !IsRestored(m))];
+    public EtcdMember[] Pending => IsSurvivorPending ? Members : [.. Members.Where(m => !IsRestored(m))];
 
     /// <summary>The members that must be stopped before the data is replaced.</summary>
     public EtcdMember[] ToStop => Pending.Length == 0 ? [] : [.. Pending, .. Dropped.Where(m => Hosts.ContainsKey(m.Name))];
 
-    public bool IsResumed => Members.Any(m => MarkOf(m) is not null);
+    public bool IsResumed => Members.Any(m => RecordOf(m) is not null);
+
+    private bool IsSurvivorPending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor);
 
     /// <summary>Returns the quota in a member's kept manifest, in bytes; null if no manifest is kept.</summary>
     public long? KeptQuota(EtcdMember member) => Manifests.TryGetValue(member.Name, out KeptManifest? kept)
@@ -65,6 +64,6 @@ internal sealed record RestoreState(
         => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
     /// <summary>Returns this restore's record on a member's host; null if the host has none, or has that of another restore.</summary>
-    public RestoreRecord? MarkOf(EtcdMember member)
-        => Hosts.GetValueOrDefault(member.Name)?.Restore is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;
+    public RestoreRecord? RecordOf(EtcdMember member)
+        => Hosts.GetValueOrDefault(member.Name)?.Restore is { } found && found.Token == Desired.InitialClusterToken ? found : null;
 }

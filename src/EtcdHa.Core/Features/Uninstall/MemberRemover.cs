@@ -80,8 +80,8 @@ internal static class MemberRemover
         log.Verbose($"{session.HostName}: removing the manifest and waiting for etcd to exit");
         string script = MoveAsideScript.Functions
             + MoveAsideScript.Stop(paths.Manifest, host.Etcd.Own, paths.Data, wait, isForGood: !(isHealthy && isRunning));
-        RemoteOutput answer = await session.ChangeAsync("remove the manifest", script, wait + MoveTimeout, cancellationToken);
-        if (answer.ExitCode == MoveAsideScript.StillRunning)
+        RemoteOutput output = await session.ChangeAsync("remove the manifest", script, wait + MoveTimeout, cancellationToken);
+        if (output.ExitCode == MoveAsideScript.StillRunning)
         {
             UnitState unit = host.KubeletUnit!;
             string kubelet = unit.IsRunning
@@ -93,7 +93,7 @@ internal static class MemberRemover
             };
         }
 
-        return Results(answer);
+        return Results(output);
     }
 
     // The script ignores signals. An interruption between the removal of the drop-in and the kubelet's restart would leave the kubelet
@@ -126,9 +126,9 @@ internal static class MemberRemover
 
         """).ReplaceLineEndings("\n");
 
-    private static IEnumerable<EtcdStepResult> Results(RemoteOutput answer)
+    private static IEnumerable<EtcdStepResult> Results(RemoteOutput output)
     {
-        RemoteAnswer removal = answer.ThrowIfFailed().Answer;
+        RemoteAnswer removal = output.ThrowIfFailed().Answer;
         return
         [
             .. removal.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),

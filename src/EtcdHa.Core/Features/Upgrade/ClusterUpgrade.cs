@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Upgrade;
 /// <param name="desired">The desired topology, from <see cref="UpgradePath.Desired"/>.</param>
 internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, string stagingPath)
 {
-    private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan PullTimeout = TimeSpan.FromMinutes(10);
 
     // How long to wait for the cluster version after all members run the new version. The leader checks their versions every 4 s.
     private static readonly TimeSpan ClusterVersionTimeout = TimeSpan.FromSeconds(30);
@@ -115,7 +115,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             {
                 context.Events.Progress(member, "Pulling " + EtcdImage.For(hop));
                 var target = new MemberTarget(hop, member, session.HostName, stagingPath);
-                pulled.Add(await ImagePuller.PullAsync(session, target, PullTime, context.Log, token));
+                pulled.Add(await ImagePuller.PullAsync(session, target, PullTimeout, context.Log, token));
             }
         }, cancellationToken);
 

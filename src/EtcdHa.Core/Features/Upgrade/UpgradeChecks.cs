@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Upgrade;
 /// <summary>The checks that run before an upgrade or a downgrade. Changes nothing.</summary>
 internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, EtcdTopology desired, string stagingPath)
 {
-    private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Version? _oldest = Oldest(view);
 
@@ -28,7 +28,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
     {
         string[][] images = await Task.WhenAll(Now.Members.Select(m => MissingImagesAsync(hosts, m, cancellationToken)));
         IReadOnlyList<CheckResult>?[] disks = await Task.WhenAll(
-            Now.Members.Select(m => hosts.TryQueryAsync(m, DiskSpace(m), HostTime, cancellationToken)));
+            Now.Members.Select(m => hosts.TryQueryAsync(m, DiskSpace(m), HostTimeout, cancellationToken)));
         return [.. Evaluate(), .. await CheckWithEtcdAsync(health, cancellationToken), CheckImages(images), CheckDisks(disks)];
     }
 
@@ -214,7 +214,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
     // Returns only an empty string if the host is unreachable.
     private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
     {
-        if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTime, cancellationToken) is not { } facts)
+        if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTimeout, cancellationToken) is not { } facts)
         {
             return [""];
         }
@@ -223,7 +223,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         var lacking = new List<string>();
         foreach (string image in Hops.Select(EtcdImage.For).Distinct())
         {
-            if (tool is null || await hosts.TryQueryAsync(member, tool.Query(image), HostTime, cancellationToken) is null or "")
+            if (tool is null || await hosts.TryQueryAsync(member, tool.Query(image), HostTimeout, cancellationToken) is null or "")
             {
                 lacking.Add(image);
             }

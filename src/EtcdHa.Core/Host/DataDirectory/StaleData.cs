@@ -59,13 +59,13 @@ internal static class StaleData
 
             async Task MoveAsync()
             {
-                RemoteOutput answer = await session.ChangeAsync("move the data aside", script, MoveTimeout, cancellationToken);
-                if (answer.ExitCode == MoveAsideScript.InUse)
+                RemoteOutput output = await session.ChangeAsync("move the data aside", script, MoveTimeout, cancellationToken);
+                if (output.ExitCode == MoveAsideScript.InUse)
                 {
                     throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, data) { Subject = data };
                 }
 
-                answer.ThrowIfFailed();
+                output.ThrowIfFailed();
             }
         }
     }

@@ -25,10 +25,10 @@ internal sealed record RemoteFile(HostSession Session, string Path, long Length)
     public static async Task<RemoteFile> OpenAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
         string script = $"stat -L -c %s -- {PosixShell.Quote(path)}\n";
-        RemoteOutput answer = await session.RunAsync("read the member's data", script, IdleTimeout, cancellationToken, repeatable: true);
-        return long.TryParse(answer.ThrowIfFailed().Text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out long length)
+        RemoteOutput output = await session.RunAsync("read the member's data", script, IdleTimeout, cancellationToken, repeatable: true);
+        return long.TryParse(output.ThrowIfFailed().Text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out long length)
             ? new(session, path, length)
-            : throw answer.Answer.Unreadable();
+            : throw output.Answer.Unreadable();
     }
 
     /// <summary>
@@ -87,8 +87,8 @@ internal sealed record RemoteFile(HostSession Session, string Path, long Length)
     public async Task<string> HashAsync(CancellationToken cancellationToken)
     {
         string script = $"{Sha256Function}sha256 < {PosixShell.Quote(Path)}\n";
-        RemoteOutput answer = await Session.RunAsync("read the member's data", script, HashTimeout, cancellationToken, repeatable: true);
-        return answer.ThrowIfFailed().Text is { Length: > 64 } sum ? sum[..64] : throw answer.Answer.Unreadable();
+        RemoteOutput output = await Session.RunAsync("read the member's data", script, HashTimeout, cancellationToken, repeatable: true);
+        return output.ThrowIfFailed().Text is { Length: > 64 } sum ? sum[..64] : throw output.Answer.Unreadable();
     }
 
     /// <summary>Reads a small part of the file. Returns fewer bytes if the file ends first.</summary>

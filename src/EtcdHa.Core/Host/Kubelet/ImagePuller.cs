@@ -22,8 +22,8 @@ internal static class ImagePuller
         try
         {
             string script = tool.QueryScript(image) + "printf '%s\\n' \"$found\"\n";
-            RemoteOutput answer = await session.RunAsync("inspect the image", script, QueryTimeout, cancellationToken, repeatable: true);
-            return ImageTool.DigestIn(answer.Text) is { } digest ? (digest, tool.Name) : null;
+            RemoteOutput output = await session.RunAsync("inspect the image", script, QueryTimeout, cancellationToken, repeatable: true);
+            return ImageTool.DigestIn(output.Text) is { } digest ? (digest, tool.Name) : null;
         }
         catch (EtcdTimeoutException)
         {
@@ -79,14 +79,14 @@ internal static class ImagePuller
         async Task<(EtcdStepResult Step, string? Digest)> PullAsync(EtcdError errorId, string image, string setting)
         {
             log.Verbose($"{target.HostName}: {tool.Name} pull {image}");
-            RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
-            if (answer.ExitCode == PullFailed)
+            RemoteOutput output = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
+            if (output.ExitCode == PullFailed)
             {
-                string errorText = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
+                string errorText = RemoteText.LastLines(output.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
                 throw new EtcdHostException(errorId, target.HostName, tool.Name, image, errorText, setting) { Subject = target.Member };
             }
 
-            bool wasPresent = answer.ThrowIfFailed().Answer.Value("present") is not null;
+            bool wasPresent = output.ThrowIfFailed().Answer.Value("present") is not null;
             EtcdStepResult step = new()
             {
                 Action = "Pull image",
@@ -94,7 +94,7 @@ internal static class ImagePuller
                 Change = wasPresent ? EtcdChange.Unchanged : EtcdChange.Created,
                 Reason = wasPresent ? "" : "absent",
             };
-            return (step, ImageTool.DigestIn(answer.Text));
+            return (step, ImageTool.DigestIn(output.Text));
         }
     }
 
@@ -115,9 +115,10 @@ internal static class ImagePuller
         KubeletRelease? release = KubeletRelease.Read(facts.Version) ?? KubeletRelease.Read(target.Topology.KubernetesVersion);
         ObservedRuntime? runtime = KubeletSettingsResolver.RuntimeFor(target.HostName, endpoint, release, facts.Runtimes, warnings);
         ImageTool tool = ImageTool.Choose(runtime?.Runtime, endpoint ?? EndpointOf(runtime), facts.ImageTools)
-            ?? throw new EtcdHostException(
-                EtcdError.ImageToolNotFound, target.HostName, string.Join(", ", ImageTool.Names))
-            { Subject = target.Member };
+            ?? throw new EtcdHostException(EtcdError.ImageToolNotFound, target.HostName, string.Join(", ", ImageTool.Names))
+            {
+                Subject = target.Member,
+            };
         if (runtime is not null && !tool.SharesStoreWith(runtime.Runtime))
         {
             warnings.Add($"{tool.Name} does not share its image store with {runtime}, so the kubelet may pull the image again.");

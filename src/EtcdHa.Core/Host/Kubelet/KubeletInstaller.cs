@@ -50,9 +50,10 @@ internal static class KubeletInstaller
                         && KubeletFiles.Arguments(options, settings).FirstOrDefault(a => !unit.Arguments.Contains(a)) is { } missing)
                     {
                         string dropIn = options.DropInPath;
-                        throw new EtcdHostException(
-                            EtcdError.KubeletDropInOverridden, target.HostName, dropIn, missing)
-                        { Subject = target.Member };
+                        throw new EtcdHostException(EtcdError.KubeletDropInOverridden, target.HostName, dropIn, missing)
+                        {
+                            Subject = target.Member,
+                        };
                     }
                 },
                 cancellationToken);
@@ -161,10 +162,10 @@ internal static class KubeletInstaller
         RemoteOutput restarted = await session.ChangeAsync("restart the kubelet", script, limit, cancellationToken);
         restarted.ThrowIfFailed();
         script = UnitRestart.WaitScript(MemberSteps.KubeletUnit, wait, restarted.Answer);
-        RemoteOutput answer = await session.RunAsync("wait for the kubelet", script, limit, cancellationToken, repeatable: true);
-        if (answer.ExitCode == UnitRestart.NotRunning)
+        RemoteOutput output = await session.RunAsync("wait for the kubelet", script, limit, cancellationToken, repeatable: true);
+        if (output.ExitCode == UnitRestart.NotRunning)
         {
-            string journal = KubeletJournal.Excerpt(answer.Text);
+            string journal = KubeletJournal.Excerpt(output.Text);
             string errorText = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
             throw new EtcdHostException(EtcdError.KubeletNotRunning, target.HostName, wait.TotalSeconds, errorText)
             {
@@ -172,6 +173,6 @@ internal static class KubeletInstaller
             };
         }
 
-        return StatScript.ReadUnitLine(answer.ThrowIfFailed().Answer);
+        return StatScript.ReadUnitLine(output.ThrowIfFailed().Answer);
     }
 }

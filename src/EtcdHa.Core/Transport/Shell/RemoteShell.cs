@@ -77,9 +77,10 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             await stop.Value;
             cancellationToken.ThrowIfCancellationRequested();
             transfer?.ThrowIfFailed();
-            throw new EtcdTimeoutException(
-                e, EtcdError.RemoteCommandTimeout, host, script.Step, script.Timeout.TotalSeconds)
-            { Subject = host };
+            throw new EtcdTimeoutException(e, EtcdError.RemoteCommandTimeout, host, script.Step, script.Timeout.TotalSeconds)
+            {
+                Subject = host,
+            };
         }
         catch (EtcdSshException)
         {

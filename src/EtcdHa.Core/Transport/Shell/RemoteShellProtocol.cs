@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 
@@ -246,7 +247,7 @@ internal static class RemoteShellProtocol
 
     private static int WriteLine(ReadOnlySpan<byte> content, byte[] lines, int offset)
     {
-        System.Buffers.Text.Base64.EncodeToUtf8(content, lines.AsSpan(offset), out _, out int written);
+        Base64.EncodeToUtf8(content, lines.AsSpan(offset), out _, out int written);
         lines[offset + written] = (byte)'\n';
         return offset + written + 1;
     }

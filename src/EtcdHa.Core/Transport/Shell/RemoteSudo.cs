@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Security;
 using System.Text;
 
@@ -61,10 +62,10 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
         }
 
         char[] text = new char[password.Length + 1];
-        nint copy = System.Runtime.InteropServices.Marshal.SecureStringToGlobalAllocUnicode(password);
+        nint copy = Marshal.SecureStringToGlobalAllocUnicode(password);
         try
         {
-            System.Runtime.InteropServices.Marshal.Copy(copy, text, 0, password.Length);
+            Marshal.Copy(copy, text, 0, password.Length);
             text[^1] = '\n';
             byte[] line = new byte[Encoding.UTF8.GetByteCount(text)];
             Encoding.UTF8.GetBytes(text, line);
@@ -72,7 +73,7 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
         }
         finally
         {
-            System.Runtime.InteropServices.Marshal.ZeroFreeGlobalAllocUnicode(copy);
+            Marshal.ZeroFreeGlobalAllocUnicode(copy);
             Array.Clear(text);
         }
     }

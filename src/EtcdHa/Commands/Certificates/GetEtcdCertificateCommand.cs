@@ -47,13 +47,13 @@ namespace EtcdHa.Commands;
 /// <para>With -Quiet, the cmdlet returns $true if every certificate is valid and none expires within 30 days. If it returns $false, the job
 /// exits with code 1.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdCertificate", DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdCertificateStatus), ParameterSetName = [Rows])]
-[OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
+[Cmdlet(VerbsCommon.Get, "EtcdCertificate", DefaultParameterSetName = RowsSet)]
+[OutputType(typeof(EtcdCertificateStatus), ParameterSetName = [RowsSet])]
+[OutputType(typeof(bool), ParameterSetName = [QuietSet])]
 public sealed class GetEtcdCertificateCommand : ClusterCommand
 {
-    private const string Rows = "Rows";
-    private const string OneBoolean = "Quiet";
+    private const string RowsSet = "Rows";
+    private const string QuietSet = "Quiet";
 
     /// <summary>
     /// Returns only certificates that expire within this time, such as 30d, or that have a problem. By default, all certificates are
@@ -66,7 +66,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
     /// Returns one Boolean instead of the list of certificates. The result is $true if every host was inspected, no certificate has a
     /// problem, and no certificate expires within the -Within period (30 days by default).
     /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
+    [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
 
     /// <summary>

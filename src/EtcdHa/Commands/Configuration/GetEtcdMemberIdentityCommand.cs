@@ -31,25 +31,25 @@ namespace EtcdHa.Commands;
 /// <code>Get-EtcdMemberIdentity -Path ./etcd.yaml | Select-Object Member, MemberId, ClusterId</code>
 /// <para>Validates the file and computes the IDs.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdMemberIdentity", DefaultParameterSetName = OfStaging)]
+[Cmdlet(VerbsCommon.Get, "EtcdMemberIdentity", DefaultParameterSetName = ByStaging)]
 [OutputType(typeof(EtcdMemberIdentity))]
 public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
 {
-    private const string OfStaging = "Staging";
-    private const string OfTopology = "Topology";
-    private const string OfPath = "Path";
+    private const string ByStaging = "Staging";
+    private const string ByTopology = "Topology";
+    private const string ByPath = "Path";
 
     private readonly HashSet<(EtcdTopology, string)> _shown = [];
 
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
-        ParameterSetName = OfTopology)]
+        ParameterSetName = ByTopology)]
     [ValidateNotNull]
     [TopologyTransformation]
     public EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The paths of topology files. Wildcards are allowed.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = OfPath), SupportsWildcards, ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, ParameterSetName = ByPath), SupportsWildcards, ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
     /// <summary>
@@ -57,9 +57,9 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
     /// from this folder. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is
     /// ./etcd-staging.
     /// </summary>
-    [Parameter(ParameterSetName = OfStaging)]
-    [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = OfTopology)]
-    [Parameter(ParameterSetName = OfPath)]
+    [Parameter(ParameterSetName = ByStaging)]
+    [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = ByTopology)]
+    [Parameter(ParameterSetName = ByPath)]
     [ValidateNotNullOrEmpty]
     [PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
@@ -68,17 +68,22 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
     protected override void ProcessRecord()
     {
         this.RequireValid(Topology);
-        if (ParameterSetName != OfPath)
+        if (ParameterSetName == ByPath)
         {
-            string given = StagingPath ?? MemberCommand.DefaultStagingOf(ParameterSetName == OfTopology ? Topology : null);
-            this.Attempt(given, () =>
-            {
-                string staging = FilePaths.New(this, given);
-                Show(ParameterSetName == OfTopology ? Topology : TopologyStore.ReadStaged(staging), staging);
-            });
+            ShowFiles();
             return;
         }
 
+        string stagingPath = StagingPath ?? MemberCommand.DefaultStagingOf(ParameterSetName == ByTopology ? Topology : null);
+        this.Attempt(stagingPath, () =>
+        {
+            string staging = FilePaths.New(this, stagingPath);
+            Show(ParameterSetName == ByTopology ? Topology : TopologyStore.ReadStaged(staging), staging);
+        });
+    }
+
+    private void ShowFiles()
+    {
         foreach (string path in Path)
         {
             this.Attempt(path, () =>

@@ -34,13 +34,13 @@ namespace EtcdHa.Commands;
 /// <code>if (-not ($topology | Test-EtcdExternalConfig -Quiet)) { exit 1 }</code>
 /// <para>With -Quiet, the cmdlet returns a single Boolean, which is $true if the endpoints are correct on all hosts.</para>
 /// </example>
-[Cmdlet(VerbsDiagnostic.Test, "EtcdExternalConfig", DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdExternalEndpoint), ParameterSetName = [Rows])]
-[OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
+[Cmdlet(VerbsDiagnostic.Test, "EtcdExternalConfig", DefaultParameterSetName = RowsSet)]
+[OutputType(typeof(EtcdExternalEndpoint), ParameterSetName = [RowsSet])]
+[OutputType(typeof(bool), ParameterSetName = [QuietSet])]
 public sealed class TestEtcdExternalConfigCommand : ClusterCommand
 {
-    private const string Rows = "Rows";
-    private const string OneBoolean = "Quiet";
+    private const string RowsSet = "Rows";
+    private const string QuietSet = "Quiet";
 
     private string? _kubeadmConfig;
 
@@ -63,7 +63,7 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
     /// Returns a single Boolean instead of one result per etcd endpoint. The value is $true if every control plane host was inspected and
     /// every endpoint has the state Ok.
     /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
+    [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
 
     /// <summary>Hides -FailedMembers, because piped results do not select the members that this cmdlet checks.</summary>

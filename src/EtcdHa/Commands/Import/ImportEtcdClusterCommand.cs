@@ -61,14 +61,14 @@ namespace EtcdHa.Commands;
 /// <para>Updates etcd.yaml and the etcd-staging folder in the same directory. After a CA rotation, add -IncludeCaKey to copy the new CA
 /// key.</para>
 /// </example>
-[Cmdlet(VerbsData.Import, "EtcdCluster", SupportsShouldProcess = true, DefaultParameterSetName = OfTopology)]
+[Cmdlet(VerbsData.Import, "EtcdCluster", SupportsShouldProcess = true, DefaultParameterSetName = ByTopology)]
 [OutputType(typeof(EtcdTopology))]
 public sealed class ImportEtcdClusterCommand : AsyncCmdlet
 {
     private const string Activity = "Importing the cluster";
-    private const string OfHost = "Host";
-    private const string OfTopology = "Topology";
-    private const string OfRefresh = "Refresh";
+    private const string ByHost = "Host";
+    private const string ByTopology = "Topology";
+    private const string RefreshSet = "Refresh";
 
     private readonly List<FleetCluster> _clusters = [];
     private SshConnectionLease? _connections;
@@ -77,7 +77,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// <summary>
     /// The SSH target of any one host of the cluster to import. Specify [user@]host[:port] or an object from New-EtcdSshTarget.
     /// </summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfHost), ValidateNotNull]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = ByHost), ValidateNotNull]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget? SshTarget { get; set; }
@@ -86,22 +86,22 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// The cluster's topology, or the path of its topology file. The cmdlet uses the topology's SSH settings to reach the hosts. Use this
     /// parameter to re-create a missing staging folder, or together with -Refresh to update an outdated staging folder.
     /// </summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfTopology)]
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfRefresh)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = ByTopology)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = RefreshSet)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology? Topology { get; set; }
 
     /// <summary>
     /// Reads the cluster's current state from the hosts, and updates the topology file and the existing staging folder to match.
     /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = OfRefresh)]
+    [Parameter(Mandatory = true, ParameterSetName = RefreshSet)]
     public SwitchParameter Refresh { get; set; }
 
     /// <summary>
     /// With -Refresh, the UID or ID of the cluster to read from, if it has another UID than the topology or cannot be identified. The
     /// topology then describes that cluster, and every later command works on it. The error that refuses the refresh shows the value.
     /// </summary>
-    [Parameter(ParameterSetName = OfRefresh), ValidateNotNullOrEmpty]
+    [Parameter(ParameterSetName = RefreshSet), ValidateNotNullOrEmpty]
     public string? SourceCluster { get; set; }
 
     /// <summary>
@@ -114,13 +114,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// <summary>
     /// The Kubernetes version (vX.Y.Z) to record in the topology. By default, it is detected from the manifests on the hosts.
     /// </summary>
-    [Parameter(ParameterSetName = OfHost), Parameter(ParameterSetName = OfTopology)]
+    [Parameter(ParameterSetName = ByHost), Parameter(ParameterSetName = ByTopology)]
     [ValidateNotNullOrEmpty, PSDefaultValue(Help = "detected on the hosts")]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
     /// <summary>The name of the cluster in tables and reports. The default is the list of member names.</summary>
-    [Parameter(ParameterSetName = OfHost), ValidateNotNullOrEmpty]
+    [Parameter(ParameterSetName = ByHost), ValidateNotNullOrEmpty]
     public string? Name { get; set; }
 
     /// <summary>Also copies the CA's private key from the host that has it.</summary>

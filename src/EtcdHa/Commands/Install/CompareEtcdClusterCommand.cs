@@ -37,19 +37,19 @@ namespace EtcdHa.Commands;
 /// <para>With -Quiet, the cmdlet returns a single Boolean, even if you pass several clusters. The value is $true only if nothing differs. A
 /// difference with the severity Warning also makes the value $false.</para>
 /// </example>
-[Cmdlet(VerbsData.Compare, "EtcdCluster", DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdDifference), ParameterSetName = [Rows])]
-[OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
+[Cmdlet(VerbsData.Compare, "EtcdCluster", DefaultParameterSetName = RowsSet)]
+[OutputType(typeof(EtcdDifference), ParameterSetName = [RowsSet])]
+[OutputType(typeof(bool), ParameterSetName = [QuietSet])]
 public sealed class CompareEtcdClusterCommand : ClusterCommand
 {
-    private const string Rows = "Rows";
-    private const string OneBoolean = "Quiet";
+    private const string RowsSet = "Rows";
+    private const string QuietSet = "Quiet";
 
     /// <summary>
     /// Makes the cmdlet return a single Boolean instead of a list of differences. The value is $true if every host was inspected and no
     /// difference from the topology was found.
     /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
+    [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
 
     /// <summary>Does not compare the topology's members with the member list of the running cluster.</summary>

@@ -27,19 +27,19 @@ namespace EtcdHa.Commands;
 /// <code>if ($topology | Test-EtcdMemberFiles -Quiet) { $topology | Install-EtcdStaticPod }</code>
 /// <para>With -Quiet, Test-EtcdMemberFiles returns $true if every file on every host passes. Only then is the static pod installed.</para>
 /// </example>
-[Cmdlet(VerbsDiagnostic.Test, "EtcdMemberFiles", DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdFileCheck), ParameterSetName = [Rows])]
-[OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
+[Cmdlet(VerbsDiagnostic.Test, "EtcdMemberFiles", DefaultParameterSetName = RowsSet)]
+[OutputType(typeof(EtcdFileCheck), ParameterSetName = [RowsSet])]
+[OutputType(typeof(bool), ParameterSetName = [QuietSet])]
 public sealed class TestEtcdMemberFilesCommand : ClusterCommand
 {
-    private const string Rows = "Rows";
-    private const string OneBoolean = "Quiet";
+    private const string RowsSet = "Rows";
+    private const string QuietSet = "Quiet";
 
     /// <summary>
     /// Returns one Boolean instead of a result for each file. The Boolean is $true if every host was inspected and every file passed its
     /// checks.
     /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
+    [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
 
     private protected override string Activity => "Checking member files";

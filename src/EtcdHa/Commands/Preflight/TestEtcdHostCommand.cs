@@ -47,13 +47,13 @@ namespace EtcdHa.Commands;
 /// <para>Shows the 99th percentile latency of small synchronous writes. The latency is measured on the file system that holds each member's
 /// data directory.</para>
 /// </example>
-[Cmdlet(VerbsDiagnostic.Test, "EtcdHost", DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdHostCheck), ParameterSetName = [Rows])]
-[OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
+[Cmdlet(VerbsDiagnostic.Test, "EtcdHost", DefaultParameterSetName = RowsSet)]
+[OutputType(typeof(EtcdHostCheck), ParameterSetName = [RowsSet])]
+[OutputType(typeof(bool), ParameterSetName = [QuietSet])]
 public sealed class TestEtcdHostCommand : ClusterCommand
 {
-    private const string Rows = "Rows";
-    private const string OneBoolean = "Quiet";
+    private const string RowsSet = "Rows";
+    private const string QuietSet = "Quiet";
 
     /// <summary>
     /// The tool that will generate the etcd static pod manifest. kubeadm must be installed on the hosts only if you specify <c>Kubeadm</c>.
@@ -77,11 +77,11 @@ public sealed class TestEtcdHostCommand : ClusterCommand
     public override int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
     /// <summary>Returns one row for every check. By default, the checks that passed are summarized in one row per host.</summary>
-    [Parameter(ParameterSetName = Rows)]
+    [Parameter(ParameterSetName = RowsSet)]
     public SwitchParameter Detailed { get; set; }
 
     /// <summary>Returns a single Boolean instead of the individual check results. The value is $true if no check found an error.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
+    [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
 
     private protected override string Activity => "Inspecting hosts";

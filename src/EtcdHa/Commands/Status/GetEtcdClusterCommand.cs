@@ -57,11 +57,11 @@ namespace EtcdHa.Commands;
 /// <para>The output also includes clusters that have no backup at all. Their VerifiedBackup property is empty, and PowerShell treats an
 /// empty value as less than any date.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdCluster", DefaultParameterSetName = Usual)]
+[Cmdlet(VerbsCommon.Get, "EtcdCluster", DefaultParameterSetName = StatusSet)]
 [OutputType(typeof(EtcdClusterStatus))]
 public sealed class GetEtcdClusterCommand : ClusterCommand
 {
-    private const string Usual = "Status";
+    private const string StatusSet = "Status";
 
     private readonly List<string> _backupFolders = [];
     private List<EtcdBackup>? _backups;
@@ -89,7 +89,7 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
     /// Queries only etcd, and does not inspect the hosts over SSH. Disk space, certificate files, settings, unfinished operations,
     /// scheduled backups and the control plane are then listed as not checked.
     /// </summary>
-    [Parameter(ParameterSetName = Usual)]
+    [Parameter(ParameterSetName = StatusSet)]
     public SwitchParameter SkipHostCheck { get; set; }
 
     /// <summary>

@@ -71,13 +71,13 @@ namespace EtcdHa.Commands;
 /// <code>if (-not ($topology | Test-EtcdClusterHealth -Quiet)) { exit 1 }</code>
 /// <para>With -Quiet, the cmdlet returns $true if every endpoint is healthy, and $false otherwise.</para>
 /// </example>
-[Cmdlet(VerbsDiagnostic.Test, "EtcdClusterHealth", DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdEndpointHealth), ParameterSetName = [Rows])]
-[OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
+[Cmdlet(VerbsDiagnostic.Test, "EtcdClusterHealth", DefaultParameterSetName = RowsSet)]
+[OutputType(typeof(EtcdEndpointHealth), ParameterSetName = [RowsSet])]
+[OutputType(typeof(bool), ParameterSetName = [QuietSet])]
 public sealed class TestEtcdClusterHealthCommand : MemberCommand
 {
-    private const string Rows = "Rows";
-    private const string OneBoolean = "Quiet";
+    private const string RowsSet = "Rows";
+    private const string QuietSet = "Quiet";
     private const int ActivityId = 2379;
     private const string Activity = "Waiting for a healthy etcd cluster";
 
@@ -96,7 +96,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     /// <summary>
     /// Makes the cmdlet return a single Boolean instead of one result per endpoint. The value is $true if every endpoint is healthy.
     /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
+    [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
 
     /// <summary>Retries until every endpoint is healthy or -Timeout expires.</summary>

@@ -23,13 +23,13 @@ namespace EtcdHa.Commands;
 /// <code>$topology | Test-EtcdQuorum -Action Stop</code>
 /// <para>Returns one row for each member.</para>
 /// </example>
-[Cmdlet(VerbsDiagnostic.Test, "EtcdQuorum", DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdQuorumDecision), ParameterSetName = [Rows])]
-[OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
+[Cmdlet(VerbsDiagnostic.Test, "EtcdQuorum", DefaultParameterSetName = RowsSet)]
+[OutputType(typeof(EtcdQuorumDecision), ParameterSetName = [RowsSet])]
+[OutputType(typeof(bool), ParameterSetName = [QuietSet])]
 public sealed class TestEtcdQuorumCommand : ClusterCommand
 {
-    private const string Rows = "Rows";
-    private const string OneBoolean = "Quiet";
+    private const string RowsSet = "Rows";
+    private const string QuietSet = "Quiet";
 
     /// <summary>
     /// The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the
@@ -39,7 +39,7 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
     public EtcdQuorumAction Action { get; set; }
 
     /// <summary>Returns one Boolean instead of rows. It is $true if the action that -Action names is safe now.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
+    [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
 
     /// <summary>Hides -ThrottleLimit, because a decision needs the state of all members at the same time.</summary>

@@ -45,25 +45,25 @@ namespace EtcdHa.Commands;
 /// <code>Get-EtcdSshHostKey ubuntu@10.0.0.6:2222 | Where-Object Type -EQ ssh-ed25519 | Select-Object -ExpandProperty KnownHostsLine</code>
 /// <para>Add the line to known_hosts after you have verified the fingerprint.</para>
 /// </example>
-[Cmdlet(VerbsCommon.Get, "EtcdSshHostKey", DefaultParameterSetName = OfCluster)]
+[Cmdlet(VerbsCommon.Get, "EtcdSshHostKey", DefaultParameterSetName = ByCluster)]
 [OutputType(typeof(EtcdSshHostKey))]
 public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
 {
-    private const string OfTargets = "Target";
-    private const string OfCluster = "Cluster";
+    private const string ByTargets = "Target";
+    private const string ByCluster = "Cluster";
 
     private readonly List<(string Name, Func<SshTargetResolver, ResolvedSshTarget> Resolve)> _hosts = [];
 
     /// <summary>The hosts, as [user@]host[:port] or objects from New-EtcdSshTarget.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
-        ParameterSetName = OfTargets)]
+        ParameterSetName = ByTargets)]
     [ValidateNotNull]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[] SshTarget { get; set; } = [];
 
     /// <summary>The topology, or the path of a topology file. The cmdlet gets the SSH host keys of every member's host.</summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfCluster)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = ByCluster)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology Topology { get; set; } = null!;
 
@@ -75,7 +75,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     protected override void ProcessRecord()
     {
         this.RequireValid(Topology);
-        if (ParameterSetName == OfCluster)
+        if (ParameterSetName == ByCluster)
         {
             EtcdTopology topology = Topology;
             foreach (EtcdMember member in topology.Members)

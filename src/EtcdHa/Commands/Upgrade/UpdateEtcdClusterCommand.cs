@@ -65,12 +65,12 @@ namespace EtcdHa.Commands;
 /// uses for Kubernetes v1.36.3.</para>
 /// </example>
 [Cmdlet(VerbsData.Update, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
-    DefaultParameterSetName = OfKubernetes)]
+    DefaultParameterSetName = ByKubernetes)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class UpdateEtcdClusterCommand : ProcedureCommand
 {
-    private const string OfKubernetes = "KubernetesVersion";
-    private const string OfEtcd = "EtcdVersion";
+    private const string ByKubernetes = "KubernetesVersion";
+    private const string ByEtcd = "EtcdVersion";
 
     // An etcd version, such as 3.5.30, or an image tag, such as 3.5.30-0.
     private const string VersionPattern = @"^v?\d+\.\d+\.\d+([._-][\w.-]*)?$";
@@ -81,7 +81,7 @@ public sealed class UpdateEtcdClusterCommand : ProcedureCommand
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>The target etcd version, such as 3.5.30, or an exact image tag, such as 3.5.30-0.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = OfEtcd), ValidatePattern(VersionPattern)]
+    [Parameter(Mandatory = true, ParameterSetName = ByEtcd), ValidatePattern(VersionPattern)]
     [ArgumentCompleter(typeof(ImageTagCompleter))]
     public string? EtcdVersion { get; set; }
 
@@ -90,7 +90,7 @@ public sealed class UpdateEtcdClusterCommand : ProcedureCommand
     /// version. If you also specify -EtcdVersion, the members get the etcd version from -EtcdVersion, and -KubernetesVersion determines
     /// only the format of the manifest.
     /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
+    [Parameter(Mandatory = true, ParameterSetName = ByKubernetes), Parameter(ParameterSetName = ByEtcd), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
@@ -98,14 +98,14 @@ public sealed class UpdateEtcdClusterCommand : ProcedureCommand
     /// Allows a downgrade to the previous etcd minor version. The cluster must currently run etcd 3.6 or later. etcd converts its data to
     /// the older format before the older version is installed.
     /// </summary>
-    [Parameter(ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd)]
+    [Parameter(ParameterSetName = ByKubernetes), Parameter(ParameterSetName = ByEtcd)]
     public SwitchParameter Downgrade { get; set; }
 
     /// <summary>
     /// Upgrades or downgrades all members except one, so that you can still roll back with -Undo. To finish, run the command again without
     /// -HoldLast.
     /// </summary>
-    [Parameter(ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd)]
+    [Parameter(ParameterSetName = ByKubernetes), Parameter(ParameterSetName = ByEtcd)]
     public SwitchParameter HoldLast { get; set; }
 
     /// <summary>

@@ -17,30 +17,30 @@ public sealed class MemberStatusesTests
     private static readonly EtcdTopology Topology =
         new() { KubernetesVersion = "v1.36.3", Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7"), Member] };
 
-    private static readonly EtcdQuorumMember Down =
+    private static readonly EtcdQuorumMember DownEntry =
         new() { Name = "infra2", Id = "2", Member = Member, ServingState = EtcdServingState.NotServing, Reason = "connection refused" };
 
-    private static readonly EtcdEndpointHealth Follows =
+    private static readonly EtcdEndpointHealth FollowerHealth =
         new() { Endpoint = "", Healthy = true, HasQuorum = false, Took = default, RaftIndex = 90 };
 
     private static readonly (EtcdMemberState State, EtcdQuorumMember? Entry, HostEtcd? Host, string Log)[] Cases =
     [
-        (Healthy, Down with { ServingState = EtcdServingState.Serving }, Host(2), ""),
-        (EtcdMemberState.Down, Down, Host(2), "no space left on device"),
-        (EtcdMemberState.Down, Down, Host(2) with { Manifest = null }, ""),
-        (EtcdMemberState.Down, Down, Host(2) with { IsKubeletRunning = false }, ""),
-        (Stopped, Down, Host(2) with { Manifest = null, Stopped = Manifest }, ""),
-        (DataLost, Down, Host(null) with { Manifest = null, Stopped = Manifest }, ""),
-        (Unknown, Down with { ServingState = EtcdServingState.Unknown }, null, ""),
+        (Healthy, DownEntry with { ServingState = EtcdServingState.Serving }, Host(2), ""),
+        (Down, DownEntry, Host(2), "no space left on device"),
+        (Down, DownEntry, Host(2) with { Manifest = null }, ""),
+        (Down, DownEntry, Host(2) with { IsKubeletRunning = false }, ""),
+        (Stopped, DownEntry, Host(2) with { Manifest = null, Stopped = Manifest }, ""),
+        (DataLost, DownEntry, Host(null) with { Manifest = null, Stopped = Manifest }, ""),
+        (Unknown, DownEntry with { ServingState = EtcdServingState.Unknown }, null, ""),
 
         // Unfinished joins.
-        (CatchingUp, Down with { IsLearner = true, Health = Follows }, Host(2), ""),
-        (NotStarted, Down with { Name = "2", IsLearner = true }, Host(null) with { Manifest = null }, ""),
-        (StartFailed, Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
+        (CatchingUp, DownEntry with { IsLearner = true, Health = FollowerHealth }, Host(2), ""),
+        (NotStarted, DownEntry with { Name = "2", IsLearner = true }, Host(null) with { Manifest = null }, ""),
+        (StartFailed, DownEntry with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
 
         // Data problems that a start cannot fix.
-        (DataLost, Down, Host(null), ""),
-        (DataLost, Down, Host(1), ""),
+        (DataLost, DownEntry, Host(null), ""),
+        (DataLost, DownEntry, Host(1), ""),
 
         // The member is in the topology, but not in the member list.
         (NotAdded, null, Host(null) with { Manifest = null }, ""),
@@ -48,12 +48,12 @@ public sealed class MemberStatusesTests
     ];
 
     [Fact]
-    public void The_state_follows_from_the_member_list_and_the_host() => Assert.All(Cases, one =>
+    public void The_state_follows_from_the_member_list_and_the_host() => Assert.All(Cases, row =>
     {
-        EtcdMemberStatus found = MemberStatuses.Of(View(one.Entry, one.Host), Member, one.Entry, one.Log);
+        EtcdMemberStatus found = MemberStatuses.Of(View(row.Entry, row.Host), Member, row.Entry, row.Log);
 
-        Assert.Equal((one.State, "infra2"), (found.State, found.Name));
-        Assert.Contains(one.Log, found.Reason, StringComparison.Ordinal);
+        Assert.Equal((row.State, "infra2"), (found.State, found.Name));
+        Assert.Contains(row.Log, found.Reason, StringComparison.Ordinal);
     });
 
     // The log of etcd 3.5.30 if its own name or the number of members is wrong.
@@ -62,7 +62,7 @@ public sealed class MemberStatusesTests
     [InlineData("discovery failed: error validating peerURLs {ClusterID:c Members:[]}: member count is unequal")]
     public void Fault51_A_learner_with_a_wrong_initial_cluster_is_StartFailed_and_the_etcd_log_is_quoted(string log)
     {
-        EtcdQuorumMember learner = Down with { Name = "2", IsLearner = true };
+        EtcdQuorumMember learner = DownEntry with { Name = "2", IsLearner = true };
 
         EtcdMemberStatus found = MemberStatuses.Of(View(learner, Host(null)), Member, learner, log);
 
@@ -83,7 +83,7 @@ public sealed class MemberStatusesTests
     [InlineData("discovery failed: member 2 has already been bootstrapped")]
     public void Fault54_A_member_whose_etcd_log_shows_wiped_data_is_reported_as_DataLost(string log)
     {
-        EtcdMemberStatus found = MemberStatuses.Of(View(Down, Host(2)), Member, Down, log);
+        EtcdMemberStatus found = MemberStatuses.Of(View(DownEntry, Host(2)), Member, DownEntry, log);
 
         Assert.Equal(DataLost, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
@@ -92,7 +92,7 @@ public sealed class MemberStatusesTests
     [Fact]
     public void A_member_that_only_the_cluster_lists_is_reported_as_NotInTopology_with_its_ID()
     {
-        EtcdQuorumMember entry = Down with { Name = "web", Id = "5a", Member = null, PeerUrls = ["https://10.0.0.9:2380"] };
+        EtcdQuorumMember entry = DownEntry with { Name = "web", Id = "5a", Member = null, PeerUrls = ["https://10.0.0.9:2380"] };
 
         EtcdMemberStatus found = MemberStatuses.Of(View(entry, null), null, entry, "");
 
@@ -102,8 +102,8 @@ public sealed class MemberStatusesTests
     [Fact]
     public void The_status_of_a_learner_shows_its_lag_behind_the_leader()
     {
-        EtcdQuorumMember learner = Down with { IsLearner = true, Health = Follows };
-        EtcdQuorumMember leader = Down with { Name = "infra0", IsLeader = true, Health = Follows with { RaftIndex = 120 } };
+        EtcdQuorumMember learner = DownEntry with { IsLearner = true, Health = FollowerHealth };
+        EtcdQuorumMember leader = DownEntry with { Name = "infra0", IsLeader = true, Health = FollowerHealth with { RaftIndex = 120 } };
         ClusterView view = View(learner, Host(2));
         view = view with { Quorum = view.Quorum with { Members = [leader, learner] } };
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Transport.Ssh;
@@ -251,7 +252,7 @@ public sealed class HealthProbeTests : IDisposable
 
         public bool IsDisposed { get; private set; }
 
-        public System.Collections.Concurrent.ConcurrentBag<(string Host, int Port)> Connected { get; } = [];
+        public ConcurrentBag<(string Host, int Port)> Connected { get; } = [];
 
         public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
             => throw new NotSupportedException();

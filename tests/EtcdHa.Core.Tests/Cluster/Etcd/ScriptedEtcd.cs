@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Cluster.Etcd;
@@ -87,7 +88,7 @@ internal sealed class ScriptedEtcd : IAsyncDisposable
         }
 
         var status = answer is StatusCode code ? code : StatusCode.OK;
-        context.Response.AppendTrailer("grpc-status", ((int)status).ToString(System.Globalization.CultureInfo.InvariantCulture));
+        context.Response.AppendTrailer("grpc-status", ((int)status).ToString(CultureInfo.InvariantCulture));
         context.Response.AppendTrailer("grpc-message", status == StatusCode.OK ? "" : "unknown method");
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Cluster.Etcd;
@@ -162,7 +163,7 @@ public sealed class TlsFailureTests : IDisposable
         await stream.CopyToAsync(Stream.Null, stop);
     });
 
-    private sealed class DisconnectsOnSecondWrite(System.Net.Sockets.Socket socket) : System.Net.Sockets.NetworkStream(socket)
+    private sealed class DisconnectsOnSecondWrite(Socket socket) : NetworkStream(socket)
     {
         private int _writes;
 

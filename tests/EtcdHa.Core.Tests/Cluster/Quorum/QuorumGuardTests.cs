@@ -1,3 +1,4 @@
+using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
@@ -130,7 +131,7 @@ public sealed class QuorumGuardTests
             Guard(cluster, hosts, new FakeHealth { Leader = "infra1", IsHealthy = (_, m) => isBack || m.Name != "infra0" });
         HostEtcd before = await quorumGuard.ObserveHostAsync(cluster.Member, Token);
         var manifest = new FileStep(
-            MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(before.Manifest!), HostStep.RootOwner,
+            MemberSteps.ManifestPath, Encoding.UTF8.GetBytes(before.Manifest!), HostStep.RootOwner,
             MemberSteps.PrivateFileMode, "/etc/kubernetes")
         { Effect = StepEffect.RestartsEtcd };
         DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(
@@ -174,7 +175,7 @@ public sealed class QuorumGuardTests
                 + $"echo 'Error: {toolError}' >&2; exit 1 ;; esac");
         QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }, checksV2Store: true);
         var step = new FileStep(
-            MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(desired), HostStep.RootOwner,
+            MemberSteps.ManifestPath, Encoding.UTF8.GetBytes(desired), HostStep.RootOwner,
             MemberSteps.PrivateFileMode, "/etc/kubernetes")
         { Effect = StepEffect.RestartsEtcd };
         var change = new StepChange(step, step.Path, null, EtcdChange.Updated, "content differs") { Difference = StepDifference.Content };

@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
 
@@ -105,8 +106,8 @@ public sealed class BootstrapIdsTests
             $"{row.MemberId}, started, {row.Member}, {row.PeerUrl}, {row.ClientUrl}, false", golden, StringComparison.Ordinal));
         Assert.Equal(
             "13267734611374668687",
-            ulong.Parse(Assert.Single(rows.Select(r => r.ClusterId).Distinct())!, System.Globalization.NumberStyles.HexNumber, null)
-                .ToString(System.Globalization.CultureInfo.InvariantCulture));
+            ulong.Parse(Assert.Single(rows.Select(r => r.ClusterId).Distinct())!, NumberStyles.HexNumber, null)
+                .ToString(CultureInfo.InvariantCulture));
         Assert.All(rows, row => Assert.Equal("http://127.0.0.1:2381", row.MetricsUrl));
         Assert.All(MemberIdentities.Of(topology with { IsTokenGenerated = true }, null), row => Assert.Null(row.MemberId ?? row.ClusterId));
     }

@@ -1,3 +1,4 @@
+using System.Security;
 using System.Text.Json;
 using EtcdHa.Core.Configuration.Topology;
 using FsCheck;
@@ -193,7 +194,7 @@ public sealed class TopologyFileTests
     [Fact]
     public void Jump_hosts_are_read_and_no_secret_is_written()
     {
-        using var secret = new System.Security.SecureString();
+        using var secret = new SecureString();
         EtcdSshTarget jump = new("admin@bastion") { Password = secret, SudoPassword = secret, KeyPassphrase = secret };
         EtcdTopology topology = Samples.Guide() with
         {

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Formats.Asn1;
 using EtcdHa.Core.Documents.Pki;
 
@@ -29,7 +30,7 @@ internal static class DerOutline
         AsnReader content = certificate.ReadSequence();
         List<string> lines =
             ["PEM " + (pem == Pem.Write(Pem.Certificate, Pem.Certificates(pem).Single())), "version " + Hex(content.ReadEncodedValue())];
-        System.Numerics.BigInteger serial = content.ReadInteger();
+        BigInteger serial = content.ReadInteger();
         lines.Add(serial.IsZero ? "serial 0" : $"serial positive 63-bit {serial > 0 && serial < long.MaxValue}");
         lines.Add("signature algorithm " + Hex(content.ReadEncodedValue()));
         lines.Add("issuer " + Hex(content.ReadEncodedValue()));

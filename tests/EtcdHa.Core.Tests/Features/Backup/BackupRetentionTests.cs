@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Core.Features.Backup;
 
 namespace EtcdHa.Core.Tests.Features.Backup;
@@ -19,7 +20,7 @@ public sealed class BackupRetentionTests
         // Last: the newest two. Hourly: 10, 9 and 8 o'clock. Daily: the 23rd and 22nd. Weekly: this week and the week to the 20th.
         string[] kept = ["23 10:30", "23 10:00", "23 09:30", "23 08:30", "22 23:30", "20 23:30"];
         Assert.Equal(
-            kept, backups.Except(outdated).Select(b => b.Time.ToString("dd HH:mm", System.Globalization.CultureInfo.InvariantCulture)));
+            kept, backups.Except(outdated).Select(b => b.Time.ToString("dd HH:mm", CultureInfo.InvariantCulture)));
         Assert.DoesNotContain(other, outdated);
     }
 

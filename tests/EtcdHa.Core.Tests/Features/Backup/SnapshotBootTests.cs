@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Features.Backup;
@@ -121,7 +122,7 @@ public sealed class SnapshotBootTests : IDisposable
         EtcdTopology topology = Samples.Guide() with { DataDirectory = etcd.DataDirectory(0) };
         await using FileStream file = File.OpenRead(path);
         return await new SnapshotBoot(host.Session, topology, topology.Members[0]).RunAsync(
-            file, Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(file)), hasChecksum: true, progress,
+            file, Convert.ToHexStringLower(SHA256.HashData(file)), hasChecksum: true, progress,
             TestContext.Current.CancellationToken);
     }
 }

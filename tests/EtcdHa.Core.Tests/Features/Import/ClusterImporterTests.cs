@@ -1,3 +1,4 @@
+using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
@@ -69,7 +70,7 @@ public sealed class ClusterImporterTests
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster, includeAuthorityKey: true));
 
-        Assert.Equal(key, System.Text.Encoding.UTF8.GetString(found.Certificates.CaKey!));
+        Assert.Equal(key, Encoding.UTF8.GetString(found.Certificates.CaKey!));
         Assert.Equal("infra0", found.Topology.CaKeyHost);
         string staging = cluster.StagingPath + "-again";
         Stage(found, staging);

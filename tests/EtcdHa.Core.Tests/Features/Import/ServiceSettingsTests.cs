@@ -18,7 +18,7 @@ public sealed class ServiceSettingsTests
                 "ETCD_LOG_OUTPUTS=/var/log/etcd",
                 "ETCD_LOG_FORMAT=json",
             ],
-            null).For(Image);
+            null).Partition(Image);
 
         Assert.Equal([new("max-request-bytes=10485760"), new("max-wals=7")], portable);
         Assert.Equal(["log-format", "log-outputs", "peer-cert-allowed-cn"], leftOut);
@@ -39,7 +39,7 @@ public sealed class ServiceSettingsTests
               client-cert-auth: false
             """;
 
-        (EtcdNameValue[] portable, string[] leftOut) = ServiceSettings.Read([], [], Config).For(Image);
+        (EtcdNameValue[] portable, string[] leftOut) = ServiceSettings.Read([], [], Config).Partition(Image);
 
         Assert.Equal([new("cipher-suites=A,B"), new("grpc-keepalive-min-time=5000000000ns"), new("heartbeat-interval=250")], portable);
         Assert.Equal(["peer-client-cert-auth"], leftOut);
@@ -49,14 +49,14 @@ public sealed class ServiceSettingsTests
     [InlineData("")]
     [InlineData("{ broken")]
     public void An_unreadable_configuration_file_is_named(string config)
-        => Assert.Equal(["config-file"], ServiceSettings.Read([], [], config).For(Image).LeftOut);
+        => Assert.Equal(["config-file"], ServiceSettings.Read([], [], config).Partition(Image).LeftOut);
 
     [Fact]
     public void An_old_flag_name_that_conflicts_with_the_manifest_of_etcd_3_6_is_left_out()
     {
         var settings = ServiceSettings.Read(["--experimental-initial-corrupt-check=true"], [], null);
 
-        Assert.Single(settings.For(Image).Portable);
-        Assert.Single(settings.For("registry.k8s.io/etcd:3.6.8-0").LeftOut);
+        Assert.Single(settings.Partition(Image).Portable);
+        Assert.Single(settings.Partition("registry.k8s.io/etcd:3.6.8-0").LeftOut);
     }
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
@@ -316,11 +317,11 @@ public sealed class MemberFilesTests
         "/staging",
         true,
         Encoding.ASCII.GetBytes(Config),
-        Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(Encoding.ASCII.GetBytes(Ca.Pem))).ToLowerInvariant(),
+        Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(Ca.Pem))).ToLowerInvariant(),
         Staged.Where(f => StagedFile.IsKeyPath(f.RelativePath)).ToDictionary(
             f => f.RelativePath,
             f => new StagedKey(
-                Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(f.Content.Span)).ToLowerInvariant(),
+                Convert.ToHexString(SHA256.HashData(f.Content.Span)).ToLowerInvariant(),
                 CertificateKey.FromPem(f.Content.Span))));
 
     private static Task<EtcdMemberFiles> CopyAsync(TestHost host, bool replaceCa = false) => MemberFilesCopier.CopyAsync(

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -132,7 +133,7 @@ public sealed class StaticPodInstallerTests
         Assert.Equal("configuration\n", host.Read(MemberSteps.ManifestPath));
         Assert.Equal("kubeadm v1.36.3 init phase etcd local", first.Steps[^1].Reason);
         Assert.Equal(
-            Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(Encoding.UTF8.GetBytes("configuration\n"))).ToLowerInvariant(),
+            Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes("configuration\n"))).ToLowerInvariant(),
             first.Steps[^1].Sha256);
     }
 

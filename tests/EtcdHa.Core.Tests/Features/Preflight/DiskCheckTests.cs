@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Core.Features.Preflight;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 
@@ -6,6 +7,7 @@ namespace EtcdHa.Core.Tests.Features.Preflight;
 /// <summary>Space, inodes, write permission and latency of a host's disks.</summary>
 public sealed class DiskCheckTests
 {
+    // Free blocks, block size, free inodes and total inodes.
     private const string Plenty = "10000000|4096|500000|600000";
 
     [Theory]
@@ -95,8 +97,11 @@ public sealed class DiskCheckTests
     }
 
     private static CheckResult Latency(int count, double common, params double[] others)
-        => DiskLatencyCheck.Evaluate(Answer(string.Join('\n', others.Concat(Enumerable.Repeat(common, count))
-            .Select(s => "latency|" + s.ToString(System.Globalization.CultureInfo.InvariantCulture)))));
+    {
+        IEnumerable<string> lines = others.Concat(Enumerable.Repeat(common, count))
+            .Select(seconds => "latency|" + seconds.ToString(CultureInfo.InvariantCulture));
+        return DiskLatencyCheck.Evaluate(Answer(string.Join('\n', lines)));
+    }
 
     private static CheckResult Space(string lines, Func<EtcdTopology, EtcdTopology>? change = null)
         => new DiskSpaceCheck().Evaluate(Subject(change: change), Facts(lines)).Single(r => r.Target == "/var/lib/etcd");

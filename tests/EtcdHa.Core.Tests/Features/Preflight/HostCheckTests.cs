@@ -1,3 +1,4 @@
+using System.Text;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
@@ -220,7 +221,7 @@ public sealed class HostCheckTests
         ApproveFinding(EtcdCheckSeverity.Warning, OfManifest(""));
         ApproveFinding(EtcdCheckSeverity.Error, OfState("", HostCheckSamples.Directory));
 
-        string OfManifest(string text) => OfState(text, File(Sha256Sum.Of(System.Text.Encoding.UTF8.GetBytes(text))));
+        string OfManifest(string text) => OfState(text, File(Sha256Sum.Of(Encoding.UTF8.GetBytes(text))));
 
         string OfState(string text, PathState state)
         {

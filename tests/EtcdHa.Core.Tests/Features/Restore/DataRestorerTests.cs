@@ -74,9 +74,9 @@ public sealed class DataRestorerTests
 
         async Task<(bool, bool)> LeftAsync()
         {
-            RestoreRecord? mark = await host.Session.QueryAsync(RestoreRecord.Query(Topology), Token);
-            Assert.Equal(new(7, 900), mark!.Revisions);
-            return (mark.HasFile, mark.IsReady);
+            RestoreRecord? restoreRecord = await host.Session.QueryAsync(RestoreRecord.Query(Topology), Token);
+            Assert.Equal(new(7, 900), restoreRecord!.Revisions);
+            return (restoreRecord.HasFile, restoreRecord.IsReady);
         }
     }
 

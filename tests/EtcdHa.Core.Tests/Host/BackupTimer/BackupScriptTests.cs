@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -220,7 +221,7 @@ public sealed class BackupScriptTests
                 *) echo "$*" >> /run/writes ;;
             esac
             """, "755");
-        File.WriteAllBytes(host["/run/checksum"], System.Security.Cryptography.SHA256.HashData("data"u8));
+        File.WriteAllBytes(host["/run/checksum"], SHA256.HashData("data"u8));
         File.CreateSymbolicLink(host["/run/etcd"], "/usr/bin/dash");
 
         // The script takes etcdctl from the file system of the etcd process that has the database open.

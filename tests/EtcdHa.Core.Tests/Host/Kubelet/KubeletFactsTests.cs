@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host.Kubelet;
 
@@ -248,7 +249,7 @@ public sealed class KubeletFactsTests : IDisposable
     private static async Task<(EtcdContainerRuntime, string?)[]> DriversAsync(TestHost host)
         => [.. (await ObserveAsync(host)).Select(r => (r.Runtime, r.CgroupDriver))];
 
-    private static string Answer(TestHost host) => System.Text.Encoding.UTF8.GetString(host.Traffic[^1].Result!.Output.Span);
+    private static string Answer(TestHost host) => Encoding.UTF8.GetString(host.Traffic[^1].Result!.Output.Span);
 
     private Task<TestHost> HostAsync(string shell, params string[] names) => HostAsync(_sockets, shell, names);
 }

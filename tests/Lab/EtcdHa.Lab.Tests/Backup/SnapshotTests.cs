@@ -42,7 +42,7 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
             snapshot =
                 Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Topology $topology -BootMember infra1 -StagingPath $staging").Single();
             WatchReport seen = observer.Seen();
-            Assert.True(seen is { MinProcesses: 3, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
+            Assert.True(seen is { MinProcesses: 3, MaxOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
         }
 
         Assert.Equal(("infra1", true, snapshot.Keys), (snapshot.Boot?.Member, snapshot.Boot?.HasSameData, snapshot.Boot?.Keys));

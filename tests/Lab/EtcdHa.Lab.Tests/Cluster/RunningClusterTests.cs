@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using System.Text;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
 
@@ -283,7 +284,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     private static void RequireUp(ClusterWatch observer)
     {
         WatchReport seen = observer.Seen();
-        Assert.True(seen is { MinHealthy: >= 2, MinProcesses: >= 2, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
+        Assert.True(seen is { MinHealthy: >= 2, MinProcesses: >= 2, MaxOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
     }
 
     private static void RequireNoDisruption(ClusterWatch observer)
@@ -300,7 +301,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     {
         string before = host.Root("pgrep -x etcd");
         host.Root(
-            $"base64 -d > /root/etcd.yaml <<'END'\n{Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(manifest))}\nEND\n"
+            $"base64 -d > /root/etcd.yaml <<'END'\n{Convert.ToBase64String(Encoding.UTF8.GetBytes(manifest))}\nEND\n"
             + $"chmod 0600 /root/etcd.yaml; mv /root/etcd.yaml {Manifest}");
         host.Root(
             $"for i in $(seq 300); do now=$(pgrep -x etcd || true); "

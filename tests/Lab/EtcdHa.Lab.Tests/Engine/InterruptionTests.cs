@@ -388,7 +388,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         {
             Interrupt(command, Write, finishedError);
             Assert.True(
-                observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 } seen && seen.MinHealthy >= minHealthy, observer.Seen().ToString());
+                observer.Seen() is { FailedWrites: 0, MaxOnOneHost: 1 } seen && seen.MinHealthy >= minHealthy, observer.Seen().ToString());
         }
 
         RequireEndState();

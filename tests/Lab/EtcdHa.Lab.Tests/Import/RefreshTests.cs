@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class RefreshTests(OwnClusters clusters) : IDisposable
 {
-    private const string Colleague = "Import-EtcdTopology $colleague/etcd.yaml";
+    private const string ImportColleagueTopology = "Import-EtcdTopology $colleague/etcd.yaml";
     private const string Refresh =
         "$topology = Import-EtcdTopology $mine/etcd.yaml | Import-EtcdCluster -Refresh -StagingPath $mine/etcd-staging";
 
@@ -18,9 +18,9 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
     [LabFact]
     public void Files_are_edited_in_place_and_refreshed_after_a_renewal_and_a_rename()
     {
-        Build();
-        Run($"{Colleague} | Update-EtcdCertificate -AddSan etcd.example.org");
-        Run($"{Colleague} | Set-EtcdMember -Member infra2 -NewName third");
+        InstallAndCopy();
+        Run($"{ImportColleagueTopology} | Update-EtcdCertificate -AddSan etcd.example.org");
+        Run($"{ImportColleagueTopology} | Set-EtcdMember -Member infra2 -NewName third");
         RequireEdited("colleague");
         string[] before = [.. _hosts.Select(h => h.Fingerprint() + h.Processes())];
         string stale = Text("mine");
@@ -58,12 +58,12 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
     [LabFact]
     public void A_refresh_follows_a_CA_rotation_and_a_restore_without_a_running_etcd()
     {
-        Build();
+        InstallAndCopy();
         string oldKey = File.ReadAllText($"{_folder}/mine/etcd-staging/pki/etcd/ca.key");
-        Run($"{Colleague} | Update-EtcdCertificateAuthority");
+        Run($"{ImportColleagueTopology} | Update-EtcdCertificateAuthority");
         Wipe(_hosts[1]);
         Wipe(_hosts[2]);
-        string id = Run($"{Colleague} | Restore-EtcdCluster -FromMember infra0 -ClusterName 'infra0,infra1,infra2'")
+        string id = Run($"{ImportColleagueTopology} | Restore-EtcdCluster -FromMember infra0 -ClusterName 'infra0,infra1,infra2'")
             .As<EtcdClusterRestore>().Single().ClusterId;
 
         Parallel.ForEach(_hosts, host => host.Root("systemctl stop kubelet; for p in $(pgrep -x etcd); do kill -9 $p; done"));
@@ -83,7 +83,7 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
         "rm -f /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd >/dev/null; do sleep 0.1; done; "
         + "rm -rf /var/lib/etcd /etc/kubernetes/pki");
 
-    private void Build()
+    private void InstallAndCopy()
     {
         _folder = clusters.Reset();
         Directory.CreateDirectory($"{_folder}/colleague");
@@ -91,7 +91,7 @@ public sealed class RefreshTests(OwnClusters clusters) : IDisposable
         File.WriteAllText($"{_folder}/colleague/etcd.yaml", topology.ReplaceLineEndings("\r\n"));
         _session.Set("colleague", $"{_folder}/colleague");
         _session.Set("mine", $"{_folder}/mine");
-        Run($"$ConfirmPreference = 'None'; {Colleague} | Install-EtcdCluster; cp -a $colleague $mine");
+        Run($"$ConfirmPreference = 'None'; {ImportColleagueTopology} | Install-EtcdCluster; cp -a $colleague $mine");
     }
 
     private void RequireCurrent()

@@ -42,7 +42,7 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
 
         Replace(manifest.Replace("snapshot-count=10000", "snapshot-count=10001", StringComparison.Ordinal));
 
-        Assert.True(observer.Seen() is { MinHealthy: 2, MinProcesses: 2, MostOnOneHost: 1, FailedWrites: 0 }, observer.Seen().ToString());
+        Assert.True(observer.Seen() is { MinHealthy: 2, MinProcesses: 2, MaxOnOneHost: 1, FailedWrites: 0 }, observer.Seen().ToString());
         Replace(manifest);
     }
 
@@ -111,12 +111,12 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
         {
             Assert.Equal(hasSsh, Host.AcceptsLogin(timeoutSec: hasSsh ? 20 : 2));
             int writes = observer.Seen().Writes;
-            await observer.UntilAsync(now => now.MinHealthy <= healthy && now.MostOnOneHost >= processes && now.Writes > writes + 10);
+            await observer.UntilAsync(now => now.MinHealthy <= healthy && now.MaxOnOneHost >= processes && now.Writes > writes + 10);
         }
 
         RequireHealthy();
         WatchReport seen = observer.Seen();
         Assert.True(
-            seen.MinHealthy == healthy && seen.MostOnOneHost == processes && seen is { MinProcesses: 3, FailedWrites: 0 }, seen.ToString());
+            seen.MinHealthy == healthy && seen.MaxOnOneHost == processes && seen is { MinProcesses: 3, FailedWrites: 0 }, seen.ToString());
     }
 }

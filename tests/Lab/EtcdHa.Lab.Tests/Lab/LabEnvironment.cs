@@ -1,3 +1,5 @@
+using System.Security;
+
 namespace EtcdHa.Lab.Tests.Lab;
 
 /// <summary>The lab this process runs in, as <c>lab exec</c> describes it.</summary>
@@ -73,9 +75,9 @@ public static class LabEnvironment
         => Driver == "nspawn"
             && LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), ["fetched", kubelet], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
 
-    internal static System.Security.SecureString Secure(string text)
+    internal static SecureString Secure(string text)
     {
-        var secret = new System.Security.SecureString();
+        var secret = new SecureString();
         foreach (char character in text)
         {
             secret.AppendChar(character);

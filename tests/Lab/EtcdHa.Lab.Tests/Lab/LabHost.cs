@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace EtcdHa.Lab.Tests.Lab;
 
 /// <summary>A lab host. Tests inspect and change it with the OpenSSH client, independently of the code under test.</summary>
@@ -70,7 +72,7 @@ internal sealed record LabHost(string Name, string Address)
     public void Write(string path, string content)
     {
         InjectedFault.WasAnyUndone = true;
-        Root($"base64 -d > '{path}' <<'END'\n{Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(content))}\nEND\n"
+        Root($"base64 -d > '{path}' <<'END'\n{Convert.ToBase64String(Encoding.UTF8.GetBytes(content))}\nEND\n"
             + $"chmod {(path.EndsWith(".key", StringComparison.Ordinal) ? "0600" : "0644")} '{path}'");
     }
 

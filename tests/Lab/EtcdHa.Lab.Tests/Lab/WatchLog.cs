@@ -6,7 +6,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <summary>What a <see cref="ClusterWatch"/> observed.</summary>
 /// <param name="MinHealthy">The fewest endpoints that answered at the same time.</param>
 /// <param name="MinProcesses">The fewest etcd processes on all hosts together; null with the uml driver, which hides them.</param>
-/// <param name="MostOnOneHost">The most etcd processes on one host at the same time; null with the uml driver.</param>
+/// <param name="MaxOnOneHost">The most etcd processes on one host at the same time; null with the uml driver.</param>
 /// <param name="Writes">Successful writes.</param>
 /// <param name="FailedWrites">Writes that no endpoint accepted.</param>
 /// <param name="WorstGap">The longest time without a successful write.</param>
@@ -14,7 +14,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <param name="BaselineWrite">The slowest write of the baseline; null if no baseline was measured.</param>
 /// <param name="Timeline">A line for each change, for the message of a failed test.</param>
 internal sealed record WatchReport(
-    int MinHealthy, int? MinProcesses, int? MostOnOneHost, int Writes, int FailedWrites, TimeSpan WorstGap,
+    int MinHealthy, int? MinProcesses, int? MaxOnOneHost, int Writes, int FailedWrites, TimeSpan WorstGap,
     TimeSpan WorstWrite, TimeSpan? BaselineWrite,
     IReadOnlyList<string> Timeline)
 {
@@ -23,7 +23,7 @@ internal sealed record WatchReport(
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"healthy endpoints: at least {MinHealthy}; etcd processes: at least {MinProcesses}, at most {MostOnOneHost} on a host; "
+        $"healthy endpoints: at least {MinHealthy}; etcd processes: at least {MinProcesses}, at most {MaxOnOneHost} on a host; "
             + $"{Writes} writes, {FailedWrites} failed, {WorstGap.TotalSeconds:f1} s at most without one; "
             + $"the longest took {WorstWrite.TotalSeconds:f3} s{Baseline}\n{string.Join('\n', Timeline)}");
 }

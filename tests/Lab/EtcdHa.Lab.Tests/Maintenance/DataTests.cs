@@ -20,7 +20,7 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
         EtcdDefragmentation offline =
             Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Offline -Member {Hosts[1].Name}", ScriptTimeout));
 
-        Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 }, observer.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MaxOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Equal((EtcdChange.Updated, EtcdChange.Updated), (online.Status, offline.Status));
         Assert.NotEqual(before, Hosts[1].Processes());
         Assert.All(

@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests;
@@ -175,7 +176,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
         Assert.Contains("squatter.service", rows[0].Finding, StringComparison.Ordinal);
         Assert.Equal(
             rows[0].Value,
-            int.Parse(Host.Root("systemctl show -p MainPID --value squatter"), System.Globalization.CultureInfo.InvariantCulture));
+            int.Parse(Host.Root("systemctl show -p MainPID --value squatter"), CultureInfo.InvariantCulture));
         Assert.Matches(" stray, .*/tmp/stray", rows[1].Finding);
     }
 

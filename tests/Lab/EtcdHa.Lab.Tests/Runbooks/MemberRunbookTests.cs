@@ -84,7 +84,7 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
         runbook.RunToEnd();
         Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Versions());
         RequireCluster(Members);
-        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MaxOnOneHost: 1 }, observer.Seen().ToString());
 
         IEnumerable<string> Versions() => Members.Select(host => host.Ctl("ctl endpoint status").Split(", ")[2]).Order();
     }

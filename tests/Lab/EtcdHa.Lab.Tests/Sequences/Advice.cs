@@ -1,4 +1,6 @@
+using System.Management.Automation;
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
@@ -9,7 +11,6 @@ internal sealed class Advice(Workstation workstation)
     public string? RecoveryOption() => Query($"(T | Get-EtcdRecoveryOption -BackupPath '{workstation.Backups}').Command")
         .FirstOrDefault(command => command.Length > 0);
 
-    /// <summary>Whether Get-EtcdCluster reports Ok.</summary>
     public bool IsOk() => Query($"(Get-EtcdCluster ./etcd.yaml -Timeout 4 -BackupPath '{workstation.Backups}').State") is ["Ok"];
 
     /// <summary>
@@ -29,8 +30,8 @@ internal sealed class Advice(Workstation workstation)
 
     private string[] Query(string script)
     {
-        EtcdHa.Tests.Engine.ScriptResult result = workstation.Folder.Run(script);
-        foreach (System.Management.Automation.ErrorRecord? error in result.Errors.Append(result.Terminating?.ErrorRecord))
+        ScriptResult result = workstation.Folder.Run(script);
+        foreach (ErrorRecord? error in result.Errors.Append(result.Terminating?.ErrorRecord))
         {
             ViolationException.ThrowIf(error is { Exception: not EtcdHaException }, "typed errors", $"{script}: {error?.Exception}");
         }
@@ -47,7 +48,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
     public bool AsksForNewHosts => Evidence.Contains(" / Set up new hosts for ", StringComparison.Ordinal);
 
     /// <summary>
-    /// Whether the condition holds after the faults have ended. All hosts are back then, except that of the second cluster.
+    /// Whether the condition holds after the faults have ended. All hosts are back then, except a host that the second cluster has taken.
     /// </summary>
     /// <remarks>A problem persists if the operator has waited for the cluster, and it has not become healthy.</remarks>
     public bool Holds(TopologyFile topology, Observation now, LabHost? gone, bool hasWaited, BackupRules backups)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
@@ -158,5 +159,5 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
             .Select(node => node is XElement element ? element.Value : ((XText)node).Value).ToArray()),
     ];
 
-    private static string Hex(JsonElement id) => id.GetUInt64().ToString("x", System.Globalization.CultureInfo.InvariantCulture);
+    private static string Hex(JsonElement id) => id.GetUInt64().ToString("x", CultureInfo.InvariantCulture);
 }

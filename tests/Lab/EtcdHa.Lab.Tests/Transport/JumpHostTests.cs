@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
 
@@ -88,5 +89,5 @@ public sealed class JumpHostTests : LabTest
 
     private int Logins() => int.Parse(
         Hosts[0].WithNewLogins.Root("journalctl --no-pager -q -u ssh -o cat | grep -c 'Accepted publickey'"),
-        System.Globalization.CultureInfo.InvariantCulture);
+        CultureInfo.InvariantCulture);
 }

@@ -33,7 +33,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         Assert.Equal(["3.4.23", "3.4.23", "3.4.23"], Versions(session));
         Assert.Equal("UpgradeRollbackUnavailable", Refusal(session, "Update-EtcdCluster -Undo"));
 
-        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MaxOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
         Assert.Equal(2, Directory.GetFiles(staging, "snapshot-*.db").Length);
     }
@@ -53,7 +53,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
 
             Update(session, "Update-EtcdCluster -Undo");
             Assert.Equal([from, from, from], Versions(session));
-            Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
+            Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MaxOnOneHost: 1 }, observer.Seen().ToString());
         }
 
         Assert.Equal("UpgradeRollbackUnavailable", Refusal(session, "Update-EtcdCluster -Undo"));
@@ -100,7 +100,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         Assert.All(
             hosts, host => Assert.Contains("/readyz", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal));
 
-        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MaxOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
@@ -182,7 +182,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
         Assert.Equal(Enumerable.Repeat(isThere ? "3.5.16" : "3.5.30", 3), Versions(session));
         Assert.DoesNotContain(result.Warnings, w => w.Contains("could not check whether etcd 3.6", StringComparison.Ordinal));
         Assert.DoesNotContain(result.Warnings, w => w.Contains("Run Get-EtcdMember to compare", StringComparison.Ordinal));
-        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MaxOnOneHost: 1 }, observer.Seen().ToString());
     }
 
     private static ScriptResult WhatIf(LabSession session, string version)

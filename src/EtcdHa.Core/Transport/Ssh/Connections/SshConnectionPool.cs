@@ -9,7 +9,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 {
     // A cmdlet must stop within 2 seconds of Ctrl+C, and stopping a remote command can take 1.5 of them. A responsive host closes a
     // connection in milliseconds.
-    private static readonly TimeSpan CloseTime = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(300);
 
     private readonly object _lock = new();
     private readonly List<Shared> _connections = [];
@@ -71,7 +71,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             _ = _closing.CancelAsync();
         }
 
-        Task.WhenAll(connections.Select(connection => connection.CloseAsync())).Wait(CloseTime);
+        Task.WhenAll(connections.Select(connection => connection.CloseAsync())).Wait(CloseTimeout);
     }
 
     private (Shared Connection, bool IsNew) Rent(ISshConnector connector, ResolvedSshTarget target)

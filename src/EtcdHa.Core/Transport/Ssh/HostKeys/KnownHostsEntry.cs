@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Transport.Ssh.Config;
@@ -29,7 +30,7 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
 
     private static readonly char[] Blank = [' ', '\t'];
 
-    public string Location => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{Path}:{Line}");
+    public string Location => string.Create(CultureInfo.InvariantCulture, $"{Path}:{Line}");
 
     /// <summary>Parses one line of a known_hosts file in the same way as OpenSSH (hostkeys_foreach_file in hostfile.c).</summary>
     /// <param name="line">The line without its line feed. Each character stands for one byte of the file. Text after a NUL character is

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
@@ -60,6 +62,6 @@ internal static class SshKeyFormat
         }
 
         ReadOnlySpan<byte> digits = number.TrimStart((byte)0);
-        return digits.IsEmpty ? 0 : (digits.Length * 8) - System.Numerics.BitOperations.LeadingZeroCount((uint)digits[0]) + 24;
+        return digits.IsEmpty ? 0 : (digits.Length * 8) - BitOperations.LeadingZeroCount((uint)digits[0]) + 24;
     }
 }

@@ -13,7 +13,7 @@ internal sealed class LoopbackProxy : IDisposable
 {
     public const string UserName = "etcdha";
     private const int MaximumRequest = 1024;
-    private static readonly TimeSpan RequestTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
     private static readonly byte[] RequestEnd = "\r\n\r\n"u8.ToArray();
     private static readonly byte[] OkResponse = "HTTP/1.0 200 OK\r\n\r\n"u8.ToArray();
 
@@ -80,7 +80,7 @@ internal sealed class LoopbackProxy : IDisposable
     {
         try
         {
-            using CancellationTokenSource limit = new(RequestTime);
+            using CancellationTokenSource limit = new(RequestTimeout);
             socket.NoDelay = true;
             if (IsSecretSent(await ReadRequestAsync(socket, limit.Token)))
             {

@@ -12,13 +12,13 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// time of each response.
 /// </summary>
 /// <param name="path">The path of the agent's Unix socket, or of a Windows named pipe such as <c>\\.\pipe\openssh-ssh-agent</c>.</param>
-/// <param name="signTime">Long by default, because an agent may ask its user for confirmation.</param>
-internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan? signTime = null)
+/// <param name="signTimeout">Long by default, because an agent may ask its user for confirmation.</param>
+internal sealed class SshAgent(string path, TimeSpan? listTimeout = null, TimeSpan? signTimeout = null)
 {
     private const string PipePrefix = @"\\.\pipe\";
 
-    private readonly TimeSpan _listTime = listTime ?? TimeSpan.FromSeconds(5);
-    private readonly TimeSpan _signTime = signTime ?? TimeSpan.FromSeconds(60);
+    private readonly TimeSpan _listTimeout = listTimeout ?? TimeSpan.FromSeconds(5);
+    private readonly TimeSpan _signTimeout = signTimeout ?? TimeSpan.FromSeconds(60);
 
     public string Path => path;
 
@@ -32,7 +32,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
     /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: the agent did not respond, or its response is
     /// invalid.</exception>
     public Task<IReadOnlyList<SshAgentIdentity>> ListAsync(CancellationToken cancellationToken) =>
-        QueryAsync(SshAgentMessages.List(), answer => SshAgentMessages.Identities(answer.Span), _listTime, cancellationToken);
+        QueryAsync(SshAgentMessages.List(), answer => SshAgentMessages.Identities(answer.Span), _listTimeout, cancellationToken);
 
     /// <param name="blob">The key or certificate, as the agent listed it.</param>
     /// <param name="algorithm">The signature's algorithm, such as <c>rsa-sha2-512</c>.</param>
@@ -43,7 +43,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
     {
         byte flags = algorithm switch { SshAlgorithms.RsaSha256 => 2, SshAlgorithms.RsaSha512 => 4, _ => 0 };
         byte[] question = SshAgentMessages.Sign(blob.Span, data, flags);
-        return QueryAsync(question, answer => SshAgentMessages.Signature(answer.Span, algorithm), _signTime, cancellationToken);
+        return QueryAsync(question, answer => SshAgentMessages.Signature(answer.Span, algorithm), _signTimeout, cancellationToken);
     }
 
     private async Task<T> QueryAsync<T>(

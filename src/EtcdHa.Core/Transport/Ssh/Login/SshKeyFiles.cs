@@ -128,9 +128,10 @@ internal static class SshKeyFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException or ArgumentException)
         {
-            throw new EtcdSshAuthenticationException(
-                e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Sanitize(e.Message))
-            { Subject = path };
+            throw new EtcdSshAuthenticationException(e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Sanitize(e.Message))
+            {
+                Subject = path,
+            };
         }
     }
 

@@ -93,7 +93,9 @@ internal static class SshErrors
     private static EtcdSshException NoCommonAlgorithm(Exception cause, ResolvedSshTarget target, ConnectionInfo connection) =>
         new(cause, EtcdError.SshNoCommonAlgorithm, EndPoint(target), Sanitize(cause.Message),
             SshAlgorithms.Offered(connection, cause.Message))
-        { Subject = target.ToString() };
+        {
+            Subject = target.ToString(),
+        };
 
     public static EtcdSshException ConnectTimeout(Exception cause, ResolvedSshTarget target) =>
         new(cause, EtcdError.SshConnectTimeout, EndPoint(target), target.ConnectTimeout.TotalSeconds) { Subject = target.ToString() };

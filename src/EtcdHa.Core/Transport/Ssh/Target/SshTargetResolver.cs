@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
@@ -56,8 +57,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         string userName = chosenUser ?? config.UserName ?? environment.UserName;
         int port = own.Port ?? shared.Port ?? config.Port ?? EtcdSshTarget.DefaultPort;
         config.Complete(userName, port);
-        System.Security.SecureString? password = own.Password ?? given.Password;
-        System.Security.SecureString? passphrase = own.KeyPassphrase ?? given.KeyPassphrase;
+        SecureString? password = own.Password ?? given.Password;
+        SecureString? passphrase = own.KeyPassphrase ?? given.KeyPassphrase;
         ResolvedSshTarget target = new(
             config.HostName,
             port,

@@ -18,7 +18,7 @@ internal sealed class Fleet(
     /// The largest number of clusters whose SSH connections stay open for the next cmdlet in the pipeline. With more clusters, each cluster
     /// closes its connections when it ends, so that the number of sockets and threads does not grow with the number of clusters.
     /// </summary>
-    public const int MostClustersKeptConnected = 10;
+    public const int MaxClustersKeptConnected = 10;
 
     private readonly FleetSchedule _schedule = new(options);
     private int _incomplete;
@@ -32,7 +32,7 @@ internal sealed class Fleet(
     {
         // All clusters open their connections with one connector, so that the user enters each key passphrase only once.
         ISshConnector? opener = null;
-        bool keepsConnections = clusters.Count <= MostClustersKeptConnected;
+        bool keepsConnections = clusters.Count <= MaxClustersKeptConnected;
         using SshConnectionPool? jumpHosts = keepsConnections ? null : new(keepsIdle: false);
         ISshConnector shared = jumpHosts is null ? connections.CreateConnector(CreateOpener) : jumpHosts.CreateConnector(CreateOpener);
         if (clusters is [{ } only])

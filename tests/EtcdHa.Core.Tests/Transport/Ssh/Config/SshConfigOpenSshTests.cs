@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Core.Transport.Ssh.Config;
 using FsCheck;
 using FsCheck.Fluent;
@@ -120,7 +121,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
     {
         string user = hop.UserName is null ? "" : hop.UserName + "@";
         string host = hop.HostName.Contains(':', StringComparison.Ordinal) ? $"[{hop.HostName}]" : hop.HostName;
-        string port = hop.Port is null ? "" : string.Create(System.Globalization.CultureInfo.InvariantCulture, $":{hop.Port}");
+        string port = hop.Port is null ? "" : string.Create(CultureInfo.InvariantCulture, $":{hop.Port}");
         return user + host + port;
     }
 
@@ -150,7 +151,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.Equal(
             expected["connecttimeout"].Single(),
             config.First("ConnectTimeout") is { IsNone: false } time
-                ? SshConfigKeyword.Time(time.Text)!.Value.TotalSeconds.ToString(System.Globalization.CultureInfo.InvariantCulture)
+                ? SshConfigKeyword.Time(time.Text)!.Value.TotalSeconds.ToString(CultureInfo.InvariantCulture)
                 : "none");
         Assert.Equal(
             expected["userknownhostsfile"].Single(),
@@ -173,7 +174,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
                 : null);
         Assert.Equal(expected["hostkeyalias"].SingleOrDefault(), config.First("HostKeyAlias")?.Text.ToLowerInvariant());
         Assert.Equal(
-            double.Parse(expected["serveraliveinterval"].Single(), System.Globalization.CultureInfo.InvariantCulture),
+            double.Parse(expected["serveraliveinterval"].Single(), CultureInfo.InvariantCulture),
             config.First("ServerAliveInterval") is { } alive ? SshConfigKeyword.Time(alive.Text)!.Value.TotalSeconds : 0);
         if (config.First("GlobalKnownHostsFile") is { } global)
         {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.SshNet;
@@ -105,7 +106,7 @@ public sealed class HostCertificateConnectTests
     public async Task Rekeying_succeeds_after_the_host_certificate_has_expired()
     {
         DateTime expiry = DateTime.UtcNow.AddSeconds(45);
-        string end = expiry.ToString("yyyyMMddHHmmss", System.Globalization.CultureInfo.InvariantCulture) + "Z";
+        string end = expiry.ToString("yyyyMMddHHmmss", CultureInfo.InvariantCulture) + "Z";
         await using TestSshd sshd = await StartAsync("-h -n 127.0.0.1 -V always:" + end, options: ["RekeyLimit 256K"]);
         ResolvedSshTarget target = sshd.Target() with { KnownHostsFiles = [KnownHosts(sshd, "@cert-authority * %ca")] };
         await using ISshTransport transport = await _connector.ConnectAsync(target, Token);

@@ -125,10 +125,10 @@ public sealed class KnownHostsStoreTests : IDisposable
     public void A_UTF16_file_is_refused_and_a_UTF8_byte_order_mark_is_skipped()
     {
         ResolvedSshTarget target = new("etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(1));
-        File.WriteAllText(Known, $"etcd-0 {HostKey}\n", new System.Text.UTF8Encoding(encoderShouldEmitUTF8Identifier: true));
+        File.WriteAllText(Known, $"etcd-0 {HostKey}\n", new UTF8Encoding(encoderShouldEmitUTF8Identifier: true));
         Assert.Equal(HostKeyStatus.Trusted, KnownHostsStore.Load(target).Check(target.KnownHostsName, HostKey).Status);
 
-        File.WriteAllText(Known, $"etcd-0 {HostKey}\n", System.Text.Encoding.Unicode);
+        File.WriteAllText(Known, $"etcd-0 {HostKey}\n", Encoding.Unicode);
         Assert.Equal(
             "SshKnownHostsEncodingUnsupported", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target)).ErrorId);
     }

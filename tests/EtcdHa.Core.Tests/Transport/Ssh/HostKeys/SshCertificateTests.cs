@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 using EtcdHa.Core.Transport.Ssh.Login;
@@ -48,7 +49,7 @@ public sealed class SshCertificateTests : IDisposable
             ValidBefore = Seconds("2025-01-02T03:04:05Z"),
         };
 
-        Assert.Equal(side, Math.Sign(certificate.CompareTo(DateTimeOffset.Parse(time, System.Globalization.CultureInfo.InvariantCulture))));
+        Assert.Equal(side, Math.Sign(certificate.CompareTo(DateTimeOffset.Parse(time, CultureInfo.InvariantCulture))));
         Assert.Equal("2025-01-02 03:04:05Z", SshCertificate.Time(certificate.ValidBefore));
     }
 
@@ -113,7 +114,7 @@ public sealed class SshCertificateTests : IDisposable
     }
 
     private static ulong Seconds(string time)
-        => (ulong)DateTimeOffset.Parse(time, System.Globalization.CultureInfo.InvariantCulture).ToUnixTimeSeconds();
+        => (ulong)DateTimeOffset.Parse(time, CultureInfo.InvariantCulture).ToUnixTimeSeconds();
 
     private SshCertificate Make(string type, params string[] options)
     {

@@ -101,7 +101,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     public async Task A_scan_uses_as_few_connections_as_possible(int connections, bool isCertified, params string[] options)
     {
         await using TestSshd sshd = await TestSshd.StartAsync(
-            one => isCertified ? [.. options, "HostCertificate " + one.Certify("host_rsa", "ca", "-h", "-n", "127.0.0.1")] : options);
+            server => isCertified ? [.. options, "HostCertificate " + server.Certify("host_rsa", "ca", "-h", "-n", "127.0.0.1")] : options);
 
         IReadOnlyList<EtcdSshHostKey> keys = await SshHostKeyScanner.ScanAsync(sshd.Target(), _hops, Token);
 
@@ -133,7 +133,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     public async Task A_certificate_is_shown_with_its_CA_hosts_dates_and_status(string arguments, string known, EtcdSshHostKeyStatus status)
     {
         await using TestSshd sshd =
-            await TestSshd.StartAsync(one => ["HostCertificate " + one.Certify("host_ed25519", "ca", arguments.Split(' '))]);
+            await TestSshd.StartAsync(server => ["HostCertificate " + server.Certify("host_ed25519", "ca", arguments.Split(' '))]);
         string path = sshd.KnownHosts(known.Replace("%ca", sshd.PublicKey("ca"), StringComparison.Ordinal)
             .Replace("%user", sshd.PublicKey("user"), StringComparison.Ordinal));
 

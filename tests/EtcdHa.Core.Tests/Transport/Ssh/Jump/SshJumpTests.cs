@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Transport.Shell;
@@ -35,7 +36,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         await using ISshTransport transport = await _connector.ConnectAsync(target, Token);
         string[] peer = (await Output(transport, "echo $SSH_CONNECTION")).Split(' ');
 
-        Assert.Equal(chain[^1].Port.ToString(System.Globalization.CultureInfo.InvariantCulture), peer[3]);
+        Assert.Equal(chain[^1].Port.ToString(CultureInfo.InvariantCulture), peer[3]);
         Assert.All(chain, sshd => Assert.Equal(1, sshd.LogCount("Accepted publickey")));
         Assert.Equal($"{target} through {string.Join(", ", target.JumpHosts)}", target.ToPath());
     }
@@ -83,7 +84,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
     {
         TestSshd hop = Keep(await TestSshd.StartAsync(option));
 
-        EtcdSshException error = await Refused(Through(hop, Host), "SshJumpForwardingRefused");
+        EtcdSshException error = await AssertRefusedAsync(Through(hop, Host), "SshJumpForwardingRefused");
 
         Wording.Mentions(error.Message, $"{hop.Target()} ", $"127.0.0.1:{Host.Port}: ");
         Assert.Contains("AllowTcpForwarding", error.RecommendedAction, StringComparison.Ordinal);
@@ -97,10 +98,10 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         ResolvedSshTarget unknown = closed with { HostName = "no-such-host.invalid" };
         ResolvedSshTarget noHop = closed with { JumpHosts = [First.Target() with { Port = 1 }] };
 
-        Wording.Mentions((await Refused(closed, "SshUnreachableFromJumpHost")).Message, "127.0.0.1:1 ", $"{First.Target()}: ");
+        Wording.Mentions((await AssertRefusedAsync(closed, "SshUnreachableFromJumpHost")).Message, "127.0.0.1:1 ", $"{First.Target()}: ");
         Assert.StartsWith(
-            "no-such-host.invalid:1 ", (await Refused(unknown, "SshUnreachableFromJumpHost")).Message, StringComparison.Ordinal);
-        Assert.Contains("127.0.0.1:1 ", (await Refused(noHop, "SshHostUnreachable")).Message, StringComparison.Ordinal);
+            "no-such-host.invalid:1 ", (await AssertRefusedAsync(unknown, "SshUnreachableFromJumpHost")).Message, StringComparison.Ordinal);
+        Assert.Contains("127.0.0.1:1 ", (await AssertRefusedAsync(noHop, "SshHostUnreachable")).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -199,7 +200,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         using StallingPeer peer = new("SSH-2.0-OpenSSH_9.2\r\n");
         ResolvedSshTarget target = Through(First, Host) with { Port = peer.Port };
 
-        EtcdSshException error = await Refused(target with { ConnectTimeout = TimeSpan.FromSeconds(1) }, "SshConnectTimeout");
+        EtcdSshException error = await AssertRefusedAsync(target with { ConnectTimeout = TimeSpan.FromSeconds(1) }, "SshConnectTimeout");
         Assert.Contains($"127.0.0.1:{peer.Port} ", error.Message, StringComparison.Ordinal);
 
         await Cancelled(target);
@@ -296,7 +297,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         Assert.True(cancel.IsCancellationRequested);
     }
 
-    private async Task<EtcdSshException> Refused(ResolvedSshTarget target, string errorId)
+    private async Task<EtcdSshException> AssertRefusedAsync(ResolvedSshTarget target, string errorId)
     {
         EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => _connector.ConnectAsync(target, Token));
         Assert.Equal(errorId, error.ErrorId);

@@ -151,10 +151,10 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         TestPrompt prompt = new("wrong", "Correct horse", "3rd wrong one", Passphrase);
         TestPrompt second = new("wrong", Passphrase);
 
-        EtcdSshAuthenticationException given = await Refused(
+        EtcdSshAuthenticationException given = await AssertRefusedAsync(
             new SshNetConnector(), sshd.With(key) with { KeyPassphrase = TestKeys.Secret("wrong one") }, "SshPassphraseIncorrect");
         EtcdSshAuthenticationException requested =
-            await Refused(new SshNetConnector(null, prompt), sshd.With(key), "SshPassphraseIncorrect");
+            await AssertRefusedAsync(new SshNetConnector(null, prompt), sshd.With(key), "SshPassphraseIncorrect");
         await using ISshTransport transport = await new SshNetConnector(null, second).ConnectAsync(sshd.With(key), Token);
 
         Assert.Equal([(key, false), (key, true), (key, true)], prompt.Prompts);
@@ -171,9 +171,9 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         TestPrompt nobody = new();
         TestPrompt empty = new("");
 
-        await Refused(new SshNetConnector(), sshd.With(key), "SshIdentityFileEncrypted");
-        await Refused(new SshNetConnector(null, nobody), sshd.With(key), "SshIdentityFileEncrypted");
-        await Refused(new SshNetConnector(null, empty), sshd.With(key), "SshIdentityFileEncrypted");
+        await AssertRefusedAsync(new SshNetConnector(), sshd.With(key), "SshIdentityFileEncrypted");
+        await AssertRefusedAsync(new SshNetConnector(null, nobody), sshd.With(key), "SshIdentityFileEncrypted");
+        await AssertRefusedAsync(new SshNetConnector(null, empty), sshd.With(key), "SshIdentityFileEncrypted");
         await using ISshTransport transport =
             await new SshNetConnector(null, new TestPrompt()).ConnectAsync(sshd.With(key, sshd.PathOf("user")), Token);
 
@@ -192,7 +192,8 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         sshd.Authorize(key + ".pub");
         TestSshd.Run("/bin/chmod", mode, key);
 
-        EtcdSshAuthenticationException error = await Refused(new SshNetConnector(), sshd.With(key), "SshIdentityFilePermissionsTooOpen");
+        EtcdSshAuthenticationException error =
+            await AssertRefusedAsync(new SshNetConnector(), sshd.With(key), "SshIdentityFilePermissionsTooOpen");
 
         Assert.Contains("chmod 600 " + key, error.RecommendedAction, StringComparison.Ordinal);
     }
@@ -216,7 +217,8 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         File.WriteAllText(path, content);
         TestSshd.Run("/bin/chmod", "600", path);
 
-        EtcdSshAuthenticationException error = await Refused(new SshNetConnector(null, new TestPrompt("x")), sshd.With(path), errorId);
+        EtcdSshAuthenticationException error =
+            await AssertRefusedAsync(new SshNetConnector(null, new TestPrompt("x")), sshd.With(path), errorId);
 
         Assert.Contains(action, error.RecommendedAction, StringComparison.Ordinal);
         Assert.DoesNotContain("c2VjcmV0", error.ToString(), StringComparison.Ordinal);
@@ -233,11 +235,11 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         File.WriteAllText(hardware, HardwareKey);
         TestSshd.Run("/bin/chmod", "600", hardware);
 
-        await Refused(new SshNetConnector(), sshd.With(key + ".pub"), "SshIdentityFilePublic");
-        await Refused(new SshNetConnector(), sshd.With(certificate), "SshIdentityFileCertificate");
-        await Refused(new SshNetConnector(), sshd.With(hardware), "SshIdentityFileHardware");
-        await Refused(new SshNetConnector(), sshd.With(sshd.PathOf("none")), "SshIdentityFileUnreadable");
-        await Refused(new SshNetConnector(), sshd.With(), "SshIdentityNotFound");
+        await AssertRefusedAsync(new SshNetConnector(), sshd.With(key + ".pub"), "SshIdentityFilePublic");
+        await AssertRefusedAsync(new SshNetConnector(), sshd.With(certificate), "SshIdentityFileCertificate");
+        await AssertRefusedAsync(new SshNetConnector(), sshd.With(hardware), "SshIdentityFileHardware");
+        await AssertRefusedAsync(new SshNetConnector(), sshd.With(sshd.PathOf("none")), "SshIdentityFileUnreadable");
+        await AssertRefusedAsync(new SshNetConnector(), sshd.With(), "SshIdentityNotFound");
     }
 
     // A key file as `ssh-keygen -t ed25519-sk` writes it, with the public part but without the private part.
@@ -271,7 +273,8 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         }
     }
 
-    private static async Task<EtcdSshAuthenticationException> Refused(SshNetConnector connector, ResolvedSshTarget target, string errorId)
+    private static async Task<EtcdSshAuthenticationException> AssertRefusedAsync(
+        SshNetConnector connector, ResolvedSshTarget target, string errorId)
     {
         EtcdSshAuthenticationException error =
             await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => connector.ConnectAsync(target, Token));

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.SshNet;
@@ -5,7 +6,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
-/// <summary>Agents, certificates and limits, against a real sshd and a real ssh-agent.</summary>
+/// <summary>Logins with agents, certificates and passwords, against a real sshd and a real ssh-agent.</summary>
 [Integration]
 public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
@@ -75,7 +76,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
         await using ISshTransport transport = await Connector.ConnectAsync(target, Token);
         EtcdSshAuthenticationException error =
-            await Refused(target with { IdentityFiles = [], IdentitiesOnly = false }, "SshTooManyAuthenticationFailures");
+            await AssertRefusedAsync(target with { IdentityFiles = [], IdentitiesOnly = false }, "SshTooManyAuthenticationFailures");
 
         Assert.Contains(
             "Credentials tried: the agent's key many0 (ssh-ed25519 " + TestKeys.Fingerprint(sshd.PathOf("many0.pub")),
@@ -95,9 +96,9 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         agent.Add("agent secret", "-x");
 
         // A locked agent lists no keys.
-        await Refused(sshd.With() with { IdentityAgent = agent.Socket }, "SshIdentityNotFound");
+        await AssertRefusedAsync(sshd.With() with { IdentityAgent = agent.Socket }, "SshIdentityNotFound");
         EtcdSshAuthenticationException error =
-            await Refused(sshd.With() with { IdentityAgent = sshd.PathOf("no.sock") }, "SshAgentUnavailable");
+            await AssertRefusedAsync(sshd.With() with { IdentityAgent = sshd.PathOf("no.sock") }, "SshAgentUnavailable");
         await using ISshTransport transport =
             await Connector.ConnectAsync(sshd.Target() with { IdentityAgent = sshd.PathOf("no.sock") }, Token);
 
@@ -115,13 +116,13 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         sshd.Authorize(key + ".pub");
         agent.Add(null, key);
 
-        // This agent lists the real agent's keys, but refuses to sign.
-        byte[] list = await Raw(agent.Socket, [0, 0, 0, 1, 11]);
+        // This agent lists the real agent's keys, but refuses to sign. Message 11 requests the keys, and message 5 is a failure.
+        byte[] list = await QueryAgentAsync(agent.Socket, [0, 0, 0, 1, 11]);
         using FakeAgent unwilling = new(request => request[4] == 11 ? list : [0, 0, 0, 1, 5]);
         ResolvedSshTarget target = sshd.With(key + ".pub", sshd.PathOf("user")) with { IdentityAgent = unwilling.Socket };
 
         await using ISshTransport transport = await Connector.ConnectAsync(target, Token);
-        EtcdSshAuthenticationException error = await Refused(target with { IdentityFiles = [] }, "SshAgentUnavailable");
+        EtcdSshAuthenticationException error = await AssertRefusedAsync(target with { IdentityFiles = [] }, "SshAgentUnavailable");
 
         Wording.Approve(error.Message, UserOf(sshd));
     }
@@ -144,7 +145,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         ApproveLogin(sshd);
 
         File.Delete(certificate);
-        await Refused(sshd.With(key), "SshAuthenticationFailed");
+        await AssertRefusedAsync(sshd.With(key), "SshAuthenticationFailed");
         await using ISshTransport byName = await Connector.ConnectAsync(sshd.With(key) with { CertificateFiles = [named] }, Token);
         Wording.Mentions(LastLogin, named);
 
@@ -170,19 +171,19 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         File.WriteAllText(damaged + "-cert.pub", File.ReadAllText(damaged + "-cert.pub").Replace("AAAA", "AAAB", StringComparison.Ordinal));
         string alone = Certified(sshd, "alone");
 
-        EtcdSshAuthenticationException error = await Refused(sshd.With(expired), "SshAuthenticationFailed");
+        EtcdSshAuthenticationException error = await AssertRefusedAsync(sshd.With(expired), "SshAuthenticationFailed");
         Wording.Mentions(error.Message, $"{expired}-cert.pub", "2020-01-01");
         Wording.Approve(error.Message, UserOf(sshd), Wording.Time);
-        error = await Refused(sshd.With(early), "SshAuthenticationFailed");
+        error = await AssertRefusedAsync(sshd.With(early), "SshAuthenticationFailed");
         Wording.Mentions(error.Message, "2090-01-0");
         Wording.Approve(error.Message, UserOf(sshd), Wording.Time);
-        Wording.Approve((await Refused(sshd.With(hosts), "SshAuthenticationFailed")).Message, UserOf(sshd));
-        Wording.Approve((await Refused(sshd.With(damaged), "SshAuthenticationFailed")).Message, UserOf(sshd));
-        await Refused(sshd.With() with { CertificateFiles = [alone + "-cert.pub"] }, "SshCertificateKeyNotFound");
+        Wording.Approve((await AssertRefusedAsync(sshd.With(hosts), "SshAuthenticationFailed")).Message, UserOf(sshd));
+        Wording.Approve((await AssertRefusedAsync(sshd.With(damaged), "SshAuthenticationFailed")).Message, UserOf(sshd));
+        await AssertRefusedAsync(sshd.With() with { CertificateFiles = [alone + "-cert.pub"] }, "SshCertificateKeyNotFound");
         Assert.DoesNotContain("CERT", sshd.Log, StringComparison.Ordinal);
 
         string stranger = Certified(sshd, "stranger-cert", "-n", "somebody-else");
-        error = await Refused(sshd.With(stranger), "SshAuthenticationFailed");
+        error = await AssertRefusedAsync(sshd.With(stranger), "SshAuthenticationFailed");
         Assert.Contains("somebody-else", error.Message, StringComparison.Ordinal);
         Assert.Contains(TestKeys.Fingerprint(stranger + ".pub"), error.Message, StringComparison.Ordinal);
 
@@ -212,7 +213,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.Equal(0, sshd.LogCount("Failed " + method));
 
         EtcdSshAuthenticationException error =
-            await Refused(target with { Password = TestKeys.Secret("wr0ng") }, "SshAuthenticationFailed");
+            await AssertRefusedAsync(target with { Password = TestKeys.Secret("wr0ng") }, "SshAuthenticationFailed");
         Assert.EndsWith(
             $"the password ({method})",
             error.Message[..error.Message.IndexOf(". The host offers", StringComparison.Ordinal)],
@@ -220,7 +221,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.DoesNotContain("wr0ng", error.ToString(), StringComparison.Ordinal);
         Assert.Equal(1, await FailuresAsync(sshd));
 
-        await Refused(target, "SshAuthenticationFailed");
+        await AssertRefusedAsync(target, "SshAuthenticationFailed");
         Assert.Equal(1, await FailuresAsync(sshd));
     }
 
@@ -233,6 +234,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         string[] keys = [.. Enumerable.Range(0, 3).Select(i => TestKeys.Create(sshd, "rsa" + i, "rsa", "", "-b", "2048"))];
         sshd.Authorize(keys[2] + ".pub");
 
+        // With three tries, the third key is reached only if each key uses one attempt. The fallback needs only the authorized key.
         await using ISshTransport transport = await Connector.ConnectAsync(sshd.With(tries == 3 ? keys : keys[2..]), Token);
 
         Wording.Mentions(LastLogin, keys[2]);
@@ -288,7 +290,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxAuthTries 1");
 
-        EtcdSshAuthenticationException error = await Refused(sshd.With(), "SshIdentityNotFound");
+        EtcdSshAuthenticationException error = await AssertRefusedAsync(sshd.With(), "SshIdentityNotFound");
         await using ISshTransport transport = await Connector.ConnectAsync(sshd.Target(), Token);
 
         Assert.EndsWith(": publickey.", error.Message, StringComparison.Ordinal);
@@ -312,18 +314,17 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         return Count();
     }
 
-    private static async Task<byte[]> Raw(string socket, byte[] request)
+    private static async Task<byte[]> QueryAgentAsync(string socket, byte[] request)
     {
-        using System.Net.Sockets.Socket client =
-            new(System.Net.Sockets.AddressFamily.Unix, System.Net.Sockets.SocketType.Stream, System.Net.Sockets.ProtocolType.Unspecified);
-        await client.ConnectAsync(new System.Net.Sockets.UnixDomainSocketEndPoint(socket), Token);
+        using Socket client = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await client.ConnectAsync(new UnixDomainSocketEndPoint(socket), Token);
         await client.SendAsync(request, Token);
         byte[] answer = new byte[1 << 16];
         int length = await client.ReceiveAsync(answer, Token);
         return answer[..length];
     }
 
-    private async Task<EtcdSshAuthenticationException> Refused(ResolvedSshTarget target, string errorId)
+    private async Task<EtcdSshAuthenticationException> AssertRefusedAsync(ResolvedSshTarget target, string errorId)
     {
         EtcdSshAuthenticationException error =
             await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => Connector.ConnectAsync(target, Token));

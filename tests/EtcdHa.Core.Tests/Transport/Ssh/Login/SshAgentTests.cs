@@ -37,7 +37,7 @@ public sealed class SshAgentTests
     [Fact]
     public async Task A_missing_pipe_fails_without_waiting_for_the_timeout()
     {
-        var agent = new SshAgent($@"\\.\pipe\etcdha-{Guid.NewGuid():N}", listTime: HangGuard.Never);
+        var agent = new SshAgent($@"\\.\pipe\etcdha-{Guid.NewGuid():N}", listTimeout: HangGuard.Never);
 
         EtcdHaException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => agent.ListAsync(Token).Guarded());
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -240,7 +241,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
     private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);
 
     private static string UniqueSeconds()
-        => "600." + RandomNumberGenerator.GetInt32(int.MaxValue).ToString(System.Globalization.CultureInfo.InvariantCulture);
+        => "600." + RandomNumberGenerator.GetInt32(int.MaxValue).ToString(CultureInfo.InvariantCulture);
 
     private static Process[] Processes(string argument) =>
         [.. Directory.EnumerateDirectories("/proc")
@@ -248,7 +249,7 @@ public sealed class SshNetTransportTests(SshdFixture fixture) : IClassFixture<Ss
                 path => int.TryParse(Path.GetFileName(path), out _)
                     && CommandLine(path) is { } line
                     && line.StartsWith("sleep\0" + argument, StringComparison.Ordinal))
-            .Select(path => Process.GetProcessById(int.Parse(Path.GetFileName(path), System.Globalization.CultureInfo.InvariantCulture)))];
+            .Select(path => Process.GetProcessById(int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture)))];
 
     private static string? CommandLine(string path)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.SshNet;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -69,7 +70,7 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
 
     private string Fingerprint()
         => "SHA256:" + Convert.ToBase64String(
-            System.Security.Cryptography.SHA256.HashData(Convert.FromBase64String(fixture.Sshd.PublicKey("host_ed25519").Split(' ')[1])))
+            SHA256.HashData(Convert.FromBase64String(fixture.Sshd.PublicKey("host_ed25519").Split(' ')[1])))
             .TrimEnd('=');
 
     /// <summary>Relays between a client and a local port, and stalls after the given number of bytes from the server.</summary>
