@@ -233,7 +233,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         Action = "Renew certificate",
         Target = renewal.Path,
         Change = renewal.Status,
-        Reason = $"signed by {rotation.Outgoing}",
+        Reason = $"signed by {rotation.OutgoingCaText}",
     };
 
     /// <summary>
