@@ -31,7 +31,9 @@ internal static class ClusterRecorder
             EtcdQuorum quorum = (await context.ObserveAsync([], cancellationToken)).Quorum;
             IReadOnlyDictionary<EtcdMember, UidKey> keys =
                 await UidKey.ReadAllAsync(context.Etcd, quorum, context.Events.Verbose, cancellationToken);
-            if (quorum.Serving > 0 && quorum.ClusterId == context.Topology.ClusterId && history.LossOf(quorum.ClusterId, keys) is null)
+            bool hasQuorum = quorum.Serving > 0;
+            bool isSameCluster = quorum.ClusterId == context.Topology.ClusterId;
+            if (hasQuorum && isSameCluster && history.LossOf(quorum.ClusterId, keys) is null)
             {
                 ClusterRecord record = await RecordInEtcdAsync(context, history, quorum.ClusterId!, keys, cancellationToken);
                 await WriteAsync(context, locked, [record], cancellationToken);
@@ -45,11 +47,17 @@ internal static class ClusterRecorder
 
     /// <param name="hosts">The answers to <see cref="ClusterRecord.Query"/> and <see cref="ScheduledBackup.Query"/>.</param>
     public static ClusterHistory HistoryOf(
-        ClusterContext context, ClusterIdentity cluster, IEnumerable<(EtcdMember Member, HostAnswer Answer)> hosts) => ClusterHistory.Of(
-        cluster, context.Staging.Record,
-        hosts.Select(host => (host.Member, host.Answer.Of(ClusterRecord.Query), host.Answer.Of(ScheduledBackup.Query))));
+        ClusterContext context, ClusterIdentity cluster, IEnumerable<(EtcdMember Member, HostAnswer Answer)> hosts)
+    {
+        return ClusterHistory.Of(
+            cluster,
+            context.Staging.Record,
+            hosts.Select(host => (host.Member, host.Answer.Of(ClusterRecord.Query), host.Answer.Of(ScheduledBackup.Query))));
+    }
 
-    /// <summary>Writes a missing key, and records the revision in the staging folder. The cluster must not have lost data.</summary>
+    /// <summary>
+    /// Writes the UID key to etcd if it is missing, and records the revision in the staging folder. The cluster must not have lost data.
+    /// </summary>
     /// <returns>The cluster's record. Its revision is 0 if etcd refused the key, for example because the database is full.</returns>
     public static async Task<ClusterRecord> RecordInEtcdAsync(
         ClusterContext context, ClusterHistory history, string clusterId, IReadOnlyDictionary<EtcdMember, UidKey> keys,

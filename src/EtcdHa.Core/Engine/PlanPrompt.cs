@@ -16,20 +16,21 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
     /// <param name="warnings">The warnings that the procedure has reported. They may have scrolled out of the window.</param>
     public static PlanPrompt Of(ProcedurePlan plan, ClusterContext context, IReadOnlyList<string> warnings)
     {
-        string[] head = [plan.Summary + ".", "Members: " + string.Join(", ", context.Topology.Members.Select(m => WithHost(m, context)))];
+        string members = string.Join(", ", context.Topology.Members.Select(m => WithHost(m, context)));
+        string[] header = [plan.Summary + ".", "Members: " + members];
         string[] notes = [.. plan.LeftOut.Select(failure => $"Left out: {failure.Message}"), .. plan.Notes];
         string[] risks = [.. Risks(plan, context)];
-        string[] full =
-        [
-            .. head, "", .. plan.Details is null ? [] : new[] { plan.Details, "" },
-            .. plan.Phases.SelectMany(PhaseWithChanges), "", .. notes, .. risks,
-        ];
+        string[] details = plan.Details is null ? [] : [plan.Details, ""];
+        string[] full = [.. header, "", .. details, .. plan.Phases.SelectMany(PhaseWithChanges), "", .. notes, .. risks];
 
-        IEnumerable<string> all = context.TopologyWarnings.Concat(warnings).Concat(plan.Warnings).Distinct();
-        string[] top = [.. Wrap(head), ""];
-        int room = MaxLines - MinPhaseLines - top.Length - Wrap([.. notes, .. risks]).Length - 1;
-        string[] end = ["", .. Wrap(notes), .. WarningLines([.. all], Math.Max(room, 2)), .. Wrap(risks)];
-        string[] brief = [.. top, .. Middle(plan, MaxLines - top.Length - end.Length), .. end];
+        string[] allWarnings = [.. context.TopologyWarnings.Concat(warnings).Concat(plan.Warnings).Distinct()];
+        string[] abovePhases = [.. Wrap(header), ""];
+        string[] aboveWarnings = ["", .. Wrap(notes)];
+        string[] belowWarnings = Wrap(risks);
+        int roomForWarnings = MaxLines - MinPhaseLines - abovePhases.Length - aboveWarnings.Length - belowWarnings.Length;
+        string[] belowPhases = [.. aboveWarnings, .. WarningLines(allWarnings, Math.Max(roomForWarnings, 2)), .. belowWarnings];
+        int roomForPhases = MaxLines - abovePhases.Length - belowPhases.Length;
+        string[] brief = [.. abovePhases, .. PhaseLines(plan, roomForPhases), .. belowPhases];
         return new(string.Join('\n', full).TrimEnd() + "\n", string.Join('\n', brief).TrimEnd() + "\n", plan.IsRoutine);
     }
 
@@ -48,7 +49,7 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
     }
 
     // Returns the most detailed description of the phases that fits.
-    private static string[] Middle(ProcedurePlan plan, int room)
+    private static string[] PhaseLines(ProcedurePlan plan, int room)
     {
         string[] details = plan.BriefDetails is null ? [] : [.. Wrap([plan.BriefDetails]), ""];
         string[] withChanges = [.. details, .. Wrap(plan.Phases.SelectMany(PhaseWithChanges))];
@@ -73,9 +74,14 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
     private static IEnumerable<string> WarningLines(string[] warnings, int room)
     {
         string[][] wrapped = [.. warnings.Select(warning => Wrap([$"Warning: {warning.Split('\n')[0]}"]))];
-        int most = Enumerable.Range(1, room).LastOrDefault(limit => wrapped.Sum(lines => Math.Min(lines.Length, limit)) <= room, 1);
+        int maxLinesEach = room;
+        while (maxLinesEach > 1 && wrapped.Sum(lines => Math.Min(lines.Length, maxLinesEach)) > room)
+        {
+            maxLinesEach--;
+        }
+
         IEnumerable<string> shortened = wrapped.SelectMany(
-            lines => lines.Length <= most ? lines : [.. lines[..(most - 1)], Cut(lines[most - 1])]);
+            lines => lines.Length <= maxLinesEach ? lines : [.. lines[..(maxLinesEach - 1)], Cut(lines[maxLinesEach - 1])]);
         return warnings.Length <= room
             ? shortened
             : shortened.Take(room - 1).Append($"Warning: {warnings.Length - room + 1} more. Scroll up to read them.");
@@ -88,13 +94,19 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
 
     private static string Numbered(int index, string text) => string.Create(CultureInfo.InvariantCulture, $"{index + 1,2}. {text}");
 
-    private static IEnumerable<string> PhaseWithChanges(Phase phase, int index) =>
-    [
-        Numbered(index, phase.ToString()),
-        .. phase.Pending.GroupBy(change => change.Action, change => change.Target)
-            .Select(same => $"{Indent}{string.Join(", ", same)}: {same.Key}"),
-        .. phase.IsPointOfNoReturn ? [Indent + "This phase is the POINT OF NO RETURN."] : Array.Empty<string>(),
-    ];
+    private static IEnumerable<string> PhaseWithChanges(Phase phase, int index)
+    {
+        yield return Numbered(index, phase.ToString());
+        foreach (var targets in phase.Pending.GroupBy(change => change.Action, change => change.Target))
+        {
+            yield return $"{Indent}{string.Join(", ", targets)}: {targets.Key}";
+        }
+
+        if (phase.IsPointOfNoReturn)
+        {
+            yield return Indent + "This phase is the POINT OF NO RETURN.";
+        }
+    }
 
     private static string PhaseWithHosts(Phase phase, int index)
     {

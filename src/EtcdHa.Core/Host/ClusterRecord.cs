@@ -13,7 +13,10 @@ internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision
     /// <summary>The folder of the records. Each file is named by its cluster ID, and has the line "UID REVISION [reset]".</summary>
     public const string Folder = "/var/lib/etcdha/clusters";
 
-    /// <summary>A revision that is this far ahead was raised by a restore. etcd's documentation suggests ten times as much.</summary>
+    /// <summary>
+    /// A revision that exceeds a known revision by at least this much was raised by a restore. etcd's documentation suggests a bump of
+    /// 1,000,000,000.
+    /// </summary>
     public const long MinimumBump = 100_000_000;
 
     private const string Reset = "reset";

@@ -37,6 +37,7 @@ public sealed record EtcdQuorum : ICompactJson
     /// <summary>Whether the cluster has quorum; null if unknown.</summary>
     public bool? HasQuorum => Serving switch
     {
+        // A healthy member has answered a linearizable read, which needs a quorum.
         > 0 => true,
         _ when Serving + Unknown < Quorum => false,
         _ => null,
@@ -55,16 +56,18 @@ public sealed record EtcdQuorum : ICompactJson
 
     /// <summary>The quorum status in one sentence.</summary>
     public string Summary
-        => string.Create(CultureInfo.InvariantCulture, $"{Serving} of {Voters} healthy, quorum {Quorum}: ") + (HasQuorum switch
-        {
-            true when FaultTolerance > 0 => string.Create(CultureInfo.InvariantCulture, $"{FaultTolerance} more can fail"),
-            true => "ONE MORE FAILURE STOPS THE CLUSTER",
-            false => "QUORUM IS LOST",
-            null => "the quorum state is unknown",
-        });
+        => string.Create(CultureInfo.InvariantCulture, $"{Serving} of {Voters} healthy, quorum {Quorum}: {DescribeTolerance()}");
 
     /// <summary>Returns the quorum status in one sentence (<see cref="Summary"/>).</summary>
     public override string ToString() => Summary;
 
-    private int Count(EtcdServingState service) => Members.Count(m => !m.IsLearner && m.ServingState == service);
+    private string DescribeTolerance() => HasQuorum switch
+    {
+        true when FaultTolerance > 0 => string.Create(CultureInfo.InvariantCulture, $"{FaultTolerance} more can fail"),
+        true => "ONE MORE FAILURE STOPS THE CLUSTER",
+        false => "QUORUM IS LOST",
+        null => "the quorum state is unknown",
+    };
+
+    private int Count(EtcdServingState state) => Members.Count(m => !m.IsLearner && m.ServingState == state);
 }

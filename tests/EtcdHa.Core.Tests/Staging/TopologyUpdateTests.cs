@@ -71,6 +71,7 @@ public sealed class TopologyUpdateTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    // The test below runs a sample of the pairs. In a soak test, Tier.Sample returns all of them.
     [Soak]
     [Theory]
     [InlineData(Block, "\n")]
@@ -85,8 +86,7 @@ public sealed class TopologyUpdateTests : IDisposable
     [InlineData(Flow, "\r\n")]
     public void Any_two_changes_together_keep_comments_defaults_relative_paths_and_line_endings(string text, string newline)
     {
-        IEnumerable<Func<EtcdTopology, EtcdTopology>> pairs =
-            Changes.SelectMany(_ => Changes, (a, b) => (Func<EtcdTopology, EtcdTopology>)(t => b(a(t))));
+        IEnumerable<Func<EtcdTopology, EtcdTopology>> pairs = Changes.SelectMany(first => Changes.Select(second => Combine(first, second)));
         foreach (Func<EtcdTopology, EtcdTopology> change in Tier.Sample(pairs, 11))
         {
             File.WriteAllText(Path, text.ReplaceLineEndings(newline));
@@ -97,7 +97,8 @@ public sealed class TopologyUpdateTests : IDisposable
             string edited = File.ReadAllText(Path);
             Assert.Equal(desired, TopologyFile.Write(TopologyStore.Load(Path)));
             Assert.Equal(edited.ReplaceLineEndings(newline), edited);
-            Assert.True(((string[])["# Production", "# rack 1", "2379", "# default"]).All(edited.Contains), edited);
+            string[] kept = ["# Production", "# rack 1", "2379", "# default"];
+            Assert.True(kept.All(edited.Contains), edited);
             Assert.DoesNotContain(_folder.Path, edited, StringComparison.Ordinal);
         }
     }
@@ -127,4 +128,7 @@ public sealed class TopologyUpdateTests : IDisposable
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path));
         }
     }
+
+    private static Func<EtcdTopology, EtcdTopology> Combine(Func<EtcdTopology, EtcdTopology> first, Func<EtcdTopology, EtcdTopology> second)
+        => topology => second(first(topology));
 }

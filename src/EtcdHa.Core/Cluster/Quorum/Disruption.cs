@@ -4,13 +4,13 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <param name="Members">The affected members. All of them are unavailable at the same time.</param>
 internal sealed record Disruption(EtcdQuorumAction Action, IReadOnlyList<EtcdMember> Members)
 {
-    public Disruption(EtcdQuorumAction step, EtcdMember member)
-        : this(step, [member])
+    public Disruption(EtcdQuorumAction action, EtcdMember member)
+        : this(action, [member])
     {
     }
 
     /// <summary>The ID of an affected member that is not in the topology; otherwise null.</summary>
-    public string? OtherId { get; init; }
+    public string? UnknownMemberId { get; init; }
 
     /// <summary>The names of the members whose data differs from the majority's; null if the data was not compared.</summary>
     public IReadOnlyList<string>? DivergentMembers { get; init; }
@@ -20,12 +20,20 @@ internal sealed record Disruption(EtcdQuorumAction Action, IReadOnlyList<EtcdMem
 
     public bool MakesUnavailable => Action is EtcdQuorumAction.Restart or EtcdQuorumAction.Stop or EtcdQuorumAction.Defragment;
 
-    public string Names => string.Join(", ", Members.Select(m => m.Name).Append(OtherId).OfType<string>());
+    public string Names => string.Join(", ", Members.Select(m => m.Name).Append(UnknownMemberId).OfType<string>());
 
     public EtcdClusterException Refusal(EtcdQuorumDecision decision)
         => new(EtcdError.QuorumAtRisk, Names, decision.Text, decision.Remedy) { Subject = decision };
 
     /// <summary>Returns the entries of the affected members.</summary>
-    public IEnumerable<EtcdQuorumMember> In(ClusterView view) => Members.Select(view.Find)
-        .Append(OtherId is null ? null : view.Quorum.Members.FirstOrDefault(m => m.Id == OtherId)).OfType<EtcdQuorumMember>();
+    public IEnumerable<EtcdQuorumMember> EntriesIn(ClusterView view)
+    {
+        IEnumerable<EtcdQuorumMember> entries = Members.Select(view.Find).OfType<EtcdQuorumMember>();
+        if (UnknownMemberId is not null && view.Quorum.Members.FirstOrDefault(m => m.Id == UnknownMemberId) is { } unknown)
+        {
+            return entries.Append(unknown);
+        }
+
+        return entries;
+    }
 }

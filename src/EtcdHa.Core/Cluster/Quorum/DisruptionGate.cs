@@ -28,7 +28,7 @@ internal sealed class DisruptionGate(
             if (decision.IsAllowed)
             {
                 if (decision.Reason != EtcdQuorumReason.EnoughHealthyMembers
-                    || disruption.In(view).FirstOrDefault(m => m.IsLeader) is not { } leader)
+                    || disruption.EntriesIn(view).FirstOrDefault(m => m.IsLeader) is not { } leader)
                 {
                     return (view, decision.Reason);
                 }

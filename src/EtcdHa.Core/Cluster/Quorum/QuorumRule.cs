@@ -171,12 +171,12 @@ internal static class QuorumRule
     }
 
     private static bool IsStart(Disruption disruption, ClusterView view) => disruption.Action == EtcdQuorumAction.Restart
-        && disruption.In(view).All(m => m.ServingState == EtcdServingState.NotServing);
+        && disruption.EntriesIn(view).All(m => m.ServingState == EtcdServingState.NotServing);
 
     // While the CORRUPT alarm is active, a healthy member may be removed only if its data differs from the data of the majority. The
     // members of the majority must stay, because the corrupt member is identified by comparison with their data.
     private static bool IsRemovalOfCorruptMember(Disruption disruption, ClusterView view) => disruption.Action == EtcdQuorumAction.Remove
-        && disruption.In(view).Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
+        && disruption.EntriesIn(view).Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .All(m => disruption.DivergentMembers?.Contains(m.Name) == true);
 
     private static Evaluation Allow(EtcdQuorumReason reason, string text) => new(EtcdQuorumVerdict.Allow, reason, text, "");
@@ -225,9 +225,9 @@ internal static class QuorumRule
     {
         EtcdQuorum cluster = view.Quorum;
         int voters = cluster.Voters;
-        EtcdQuorumMember[] touched = [.. disruption.In(view).Where(m => !m.IsLearner)];
+        EtcdQuorumMember[] touched = [.. disruption.EntriesIn(view).Where(m => !m.IsLearner)];
         int remaining = cluster.Serving - touched.Count(m => m.ServingState == EtcdServingState.Serving);
-        EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
+        EtcdQuorumMember[] learners = [.. disruption.EntriesIn(view).Where(m => m.IsLearner)];
         return disruption.Action switch
         {
             // etcd raises the quorum size before the new voter has started. However, it always allows adding a second member.

@@ -121,7 +121,7 @@ internal sealed record RemoveMemberRequest(EtcdMember Member) : MembershipReques
 internal sealed record RemoveUnknownMemberRequest(IReadOnlyList<EtcdMember> Targets, string Id)
     : MembershipRequest(ClusterOperation.RemoveMember, Targets)
 {
-    private Disruption Removal => new(EtcdQuorumAction.Remove, []) { OtherId = Id };
+    private Disruption Removal => new(EtcdQuorumAction.Remove, []) { UnknownMemberId = Id };
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {

@@ -25,34 +25,59 @@ internal static class ManifestImport
             [.. members.Select(m => ObservedPod.Read(m.Manifest) ?? throw Unrepresentable(m, "manifest", "", "a pod that runs etcd"))];
         Dictionary<string, EtcdPod> manifests = members.ToDictionary(m => m.Name, m => EtcdPod.Parse(m.Manifest)!);
         (string repository, string name, string tag, string? digest) = ImageOf(members[0], pods[0], settings);
-        (string Name, string Url)[] cluster = Cluster(members, pods, settings);
+        (string Name, string Url)[] peers = InitialPeers(members, pods, settings);
         EtcdPatch mounts = ManifestPatches.MountsOf(manifests.Values);
         string[] canonical = [.. members.Select(m => YamlJson.Write(EtcdPod.JsonOf(m.Manifest)))];
-        string[] shared = [.. members.Select(m => m.ServerCertSans.Intersect(m.PeerCertSans)).Aggregate((all, own) => all.Intersect(own))];
-        Found[] found = [.. members.Zip(pods, (member, pod) => new Found(member, pod, cluster, shared))];
-        string? token = found.Select(f => f.Token).FirstOrDefault(t => t is not null);
+        string[] sharedSans =
+            [.. members.Select(m => m.ServerCertSans.Intersect(m.PeerCertSans)).Aggregate((all, own) => all.Intersect(own))];
+        MemberImport[] imports = [.. members.Zip(pods, (member, pod) => new MemberImport(member, pod, peers, sharedSans))];
+        string? token = imports.Select(import => import.Token).FirstOrDefault(t => t is not null);
+
+        ValidatedTopology best = BestCandidate(Versions(tag, settings), CandidateFor, settings).Topology;
+        EtcdTopology result = WithAbsentMembers(best.Topology with { Patches = [] }, members[0].Name, settings);
+        if (name != EtcdImage.DefaultName || digest is not null)
+        {
+            result = EtcdImage.With(result, $"{repository}/{name}:{tag}{(digest is null ? "" : "@" + digest)}");
+        }
+
+        return new(
+            settings.ManagedBy == EtcdManager.Systemd ? result : ManifestPatches.Add(result, manifests),
+            [.. imports.SelectMany(import => import.ImportWarnings), .. best.Warnings]);
+
+        Candidate CandidateFor(KubernetesVersion version, string api)
+        {
+            KubernetesRelease release = KubernetesReleases.Find(version, tag);
+            bool isDefaultTag = tag == release.EtcdTag(version.Patch);
+            KubeadmEtcdConfig common = Common(settings, version, api) with
+            {
+                ImageRepository = repository.Unless(release.ImageRepository(version.Patch)),
+                ImageTag = isDefaultTag ? null : tag,
+                HealthCheckTimeout = pods[0].HealthCheckTimeout,
+            };
+            ValidatedTopology topology = KubeadmConfigImport.Join(
+                [.. imports.Select(import => new KubeadmConfigFile(import.Member.Source, import.Config(common, token), []))],
+                joined => joined with { Patches = [mounts], ManagedBy = settings.ManagedBy });
+            (string Generated, string Found)[] texts =
+                [.. members.Zip(canonical, (m, text) => (GenerateManifest(topology.Topology, m), text))];
+            return new Candidate(topology, texts.Sum(m => Distance(m.Generated, m.Found)), isDefaultTag, version)
+            {
+                HasSameFlagOrder = texts.All(m => m.Generated == m.Found || FlagOrder.Like(m.Generated, m.Found) == m.Generated),
+            };
+        }
+    }
+
+    // Throws the first version's error if no version can express the settings.
+    private static Candidate BestCandidate(
+        IEnumerable<(KubernetesVersion Version, string Api)> versions, Func<KubernetesVersion, string, Candidate> candidateFor,
+        ObservedSettings settings)
+    {
         EtcdTopologyException? refusal = null;
         Candidate? best = null;
-        foreach ((KubernetesVersion version, string api) in Versions(tag, settings))
+        foreach ((KubernetesVersion version, string api) in versions)
         {
             try
             {
-                KubernetesRelease release = KubernetesReleases.Find(version, tag);
-                bool isDefaultTag = tag == release.EtcdTag(version.Patch);
-                KubeadmEtcdConfig common = Common(settings, version, api) with
-                {
-                    ImageRepository = repository.Unless(release.ImageRepository(version.Patch)),
-                    ImageTag = isDefaultTag ? null : tag,
-                    HealthCheckTimeout = pods[0].HealthCheckTimeout,
-                };
-                ValidatedTopology topology = KubeadmConfigImport.Join(
-                    [.. found.Select(f => new KubeadmConfigFile(f.Member.Source, f.Config(common, token), []))],
-                    joined => joined with { Patches = [mounts], ManagedBy = settings.ManagedBy });
-                (string Written, string Found)[] texts = [.. members.Zip(canonical, (m, text) => (Written(topology.Topology, m), text))];
-                Candidate candidate = new(topology, texts.Sum(m => Distance(m.Written, m.Found)), isDefaultTag, version)
-                {
-                    HasSameFlagOrder = texts.All(m => m.Written == m.Found || FlagOrder.Like(m.Written, m.Found) == m.Written),
-                };
+                Candidate candidate = candidateFor(version, api);
                 if (best is null || candidate.IsBetterThan(best, settings))
                 {
                     best = candidate;
@@ -65,16 +90,7 @@ internal static class ManifestImport
             }
         }
 
-        ValidatedTopology read = best?.Topology ?? throw refusal!;
-        EtcdTopology result = WithAbsentMembers(read.Topology with { Patches = [] }, members[0].Name, settings);
-        if (name != EtcdImage.DefaultName || digest is not null)
-        {
-            result = EtcdImage.With(result, $"{repository}/{name}:{tag}{(digest is null ? "" : "@" + digest)}");
-        }
-
-        return new(
-            settings.ManagedBy == EtcdManager.Systemd ? result : ManifestPatches.Add(result, manifests),
-            [.. found.SelectMany(f => f.ImportWarnings), .. read.Warnings]);
+        return best ?? throw refusal!;
     }
 
     // Copies the arguments of one member to the absent members. An address in a second network cannot be guessed, so it is left out.
@@ -93,16 +109,22 @@ internal static class ManifestImport
         }
     }
 
-    private static string Written(EtcdTopology topology, ObservedMember member)
+    private static string GenerateManifest(EtcdTopology topology, ObservedMember member)
         => EtcdPodWriter.Write(EtcdManifest.SpecOf(topology, topology.Members.First(m => m.Name == member.Name)));
 
     // Each line that is in only one manifest raises the score. It is 0 if the manifests differ only in the order of their flags.
-    private static int Distance(string written, string found)
+    private static int Distance(string generated, string found)
     {
-        string[] ours = written.Split('\n');
-        string[] theirs = found.Split('\n');
-        int lines = ours.Except(theirs).Count() + theirs.Except(ours).Count();
-        return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
+        string[] generatedLines = generated.Split('\n');
+        string[] foundLines = found.Split('\n');
+        int differentLines = generatedLines.Except(foundLines).Count() + foundLines.Except(generatedLines).Count();
+        if (differentLines > 0)
+        {
+            return 1 + differentLines;
+        }
+
+        bool isEquivalent = generated == found || FlagOrder.Like(generated, found) == found;
+        return isEquivalent ? 0 : 1;
     }
 
     // The candidates are the versions found on the hosts, and every version whose default etcd image has this tag. If no version has that
@@ -161,15 +183,20 @@ internal static class ManifestImport
     }
 
     // The order is that of the longest --initial-cluster, because older manifests do not list members that were added later.
-    private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods, ObservedSettings settings)
+    private static (string Name, string Url)[] InitialPeers(
+        IReadOnlyList<ObservedMember> members, ObservedPod[] pods, ObservedSettings settings)
     {
         string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
             .MaxBy(cluster => cluster.Length)!;
         IEnumerable<(string Name, string Url)> inspected = members.SelectMany(m => m.PeerUrls, (member, url) => (member.Name, url));
-        return [.. inspected.Concat(settings.AbsentMembers).OrderBy(m => PlaceOf(m.Item2))];
+        IEnumerable<(string Name, string Url)> peers = inspected.Concat(settings.AbsentMembers);
+        return [.. peers.OrderBy(peer => PlaceOf(peer.Url))];
 
         int PlaceOf(string url)
-            => Array.FindIndex(order, entry => entry.EndsWith("=" + url, StringComparison.Ordinal)) is var i and >= 0 ? i : order.Length;
+        {
+            int place = Array.FindIndex(order, entry => entry.EndsWith("=" + url, StringComparison.Ordinal));
+            return place >= 0 ? place : order.Length;
+        }
     }
 
     private static EtcdTopologyException Unrepresentable(ObservedMember member, string what, string found, string desired)
@@ -181,6 +208,7 @@ internal static class ManifestImport
 
         public bool IsBetterThan(Candidate other, ObservedSettings settings) => Rank(settings).CompareTo(other.Rank(settings)) > 0;
 
+        // The most important criterion comes first. A higher value wins, and true is higher than false.
         private (int, bool, bool, bool, bool, bool, int, int) Rank(ObservedSettings settings) => (
             -Distance,
             settings.ConfiguredVersion == Version.ToString(),
@@ -193,8 +221,8 @@ internal static class ManifestImport
     }
 
     /// <summary>Derives a member's kubeadm configuration from its manifest and certificates.</summary>
-    /// <param name="SharedNames">The SANs that are in every member's certificates.</param>
-    private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
+    /// <param name="SharedSans">The SANs that are in every member's certificates.</param>
+    private sealed record MemberImport(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Peers, string[] SharedSans)
     {
         public IEnumerable<string> ImportWarnings => Pod.Flags.Where(f => f.Name == EtcdCommandLine.ConfigFile).Select(f =>
             $"{Member.Source}: etcd reads its settings from the configuration file {f.Value}. Only the member's identity and listen "
@@ -212,15 +240,17 @@ internal static class ManifestImport
                 AdvertiseAddress = address,
                 DataDirectory = DataDirectory(),
                 CertificatesDirectory = EtcdCommandLine.CertificatesDirectoryOf(SettingOf(Member, Pod, "trusted-ca-file")),
-                ServerCertSans = Own(Member.ServerCertSans),
-                PeerCertSans = Own(Member.PeerCertSans),
+                ServerCertSans = ExtraSans(Member.ServerCertSans),
+                PeerCertSans = ExtraSans(Member.PeerCertSans),
             };
+
+            // The command is "etcd", followed by items of the form "--name=value".
             EtcdNameValue[] defaults = [.. EtcdPodSpec.Of(config).Command.Skip(1).Select(a => new EtcdNameValue(a[2..]))];
             return config with
             {
                 ExtraArgs =
                 [
-                    new(InitialCluster, string.Join(',', Cluster.Select(m => $"{m.Name}={m.Url}"))),
+                    new(InitialCluster, string.Join(',', Peers.Select(m => $"{m.Name}={m.Url}"))),
                     .. token is null ? [] : new[] { new EtcdNameValue(MemberArguments.InitialClusterToken, token) },
                     .. Locations(defaults),
                     .. OwnArguments(defaults),
@@ -230,21 +260,30 @@ internal static class ManifestImport
         }
 
         private static string? SettingOf(ObservedMember member, ObservedPod pod, string flag)
-            => pod.Flags.LastOrDefault(f => f.Name == flag)?.Value ?? member.Settings?[flag]
-                ?? pod.Environment.LastOrDefault(
-                    variable => ArgumentRules.FlagOf(variable.Name) == flag && variable.FieldPath is null)?.Value;
+        {
+            return pod.Flags.LastOrDefault(f => f.Name == flag)?.Value
+                ?? member.Settings?[flag]
+                ?? pod.Environment.LastOrDefault(SetsFlag)?.Value;
+
+            bool SetsFlag(EtcdEnvironmentVariable variable) => ArgumentRules.FlagOf(variable.Name) == flag && variable.FieldPath is null;
+        }
 
         private string? DataDirectory()
         {
             string? directory = Expanded("data-dir");
-            return directory is null || PodVolumes.IsOnHost(directory) ? directory
-                : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
+            if (directory is not null && !PodVolumes.IsOnHost(directory))
+            {
+                throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
+            }
+
+            return directory;
         }
 
         // Returns the flags that must become extra arguments. A flag with kubeadm's default value is left out, unless it is repeated or the
         // user added it. Newer kubeadm versions write the user's flags after their own sorted flags.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
+            // The kubeadm guide passes these two flags as extra arguments. If the extras come last, kubeadm's own flags end there.
             string[] leading =
                 [.. Pod.Flags.Select(f => f.Name).TakeWhile(name => name is not (InitialCluster or "advertise-client-urls"))];
             bool extrasComeLast = leading.Contains("cert-file") && leading.Contains("peer-cert-file")
@@ -253,8 +292,11 @@ internal static class ManifestImport
                 Pod.Environment.Where(variable => variable.FieldPath is null && IsFlag(variable, defaults))
                 .Select(variable => new EtcdNameValue(ArgumentRules.FlagOf(variable.Name)!, variable.Value)).Except(defaults);
             return Pod.Flags
-                .Where((flag, i) => (extrasComeLast && i > leading.Length) || IsCustomized(flag))
-                .Concat(variables).Where(flag => !ArgumentRules.IsOwned(flag.Name) && !ArgumentRules.IsLocation(flag.Name));
+                .Where((flag, i) => IsAddedByUser(i) || IsCustomized(flag))
+                .Concat(variables)
+                .Where(flag => !ArgumentRules.IsOwned(flag.Name) && !ArgumentRules.IsLocation(flag.Name));
+
+            bool IsAddedByUser(int index) => extrasComeLast && index > leading.Length;
 
             bool IsCustomized(EtcdNameValue flag) => !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1;
         }
@@ -295,11 +337,11 @@ internal static class ManifestImport
                     .Select(url => MemberUrl.Parse(url)?.Host).OfType<string>(),
                 .. Member.PeerCertSans,
             ];
-            return Array.Find(hosts, IsOfHost)
+            return Array.Find(hosts, IsHostAddress)
                 ?? throw Unrepresentable(Member, InitialCluster, Member.PeerUrls[0], "an IP address (etcd binds only to IP addresses)");
         }
 
-        private static bool IsOfHost(string text)
+        private static bool IsHostAddress(string text)
         {
             if (!IpLiteral.TryParse(text, out IPAddress address))
             {
@@ -311,10 +353,10 @@ internal static class ManifestImport
         }
 
         // Returns the SANs that kubeadm does not add by default. The shared SANs come last, as in a generated kubeadm configuration.
-        private string[] Own(IReadOnlyList<string> names) =>
+        private string[] ExtraSans(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))
-                .OrderBy(name => Array.IndexOf(SharedNames, name)),
+                .OrderBy(name => Array.IndexOf(SharedSans, name)),
         ];
     }
 }

@@ -19,21 +19,7 @@ internal static class SnapshotFile
                 throw new IOException("the file already exists");
             }
 
-            try
-            {
-                await using (FileStream file = StagingFiles.CreatePrivate(part))
-                {
-                    await write(file);
-                    file.Flush(flushToDisk: true);
-                }
-
-                await check(part);
-            }
-            catch
-            {
-                FileRetry.TryDelete(part);
-                throw;
-            }
+            await WriteOrDeleteAsync(part, write, check);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -51,6 +37,25 @@ internal static class SnapshotFile
     }
 
     /// <summary>The error for a complete snapshot that could not be moved to its final path. Its Subject is the temporary path.</summary>
-    public static EtcdStagingException NotRenamed(string kept, string target, Exception cause)
-        => new(cause, EtcdError.SnapshotRenameFailed, kept, target, cause.Message.TrimEnd('.'));
+    public static EtcdStagingException NotRenamed(string temporary, string target, Exception cause)
+        => new(cause, EtcdError.SnapshotRenameFailed, temporary, target, cause.Message.TrimEnd('.'));
+
+    private static async Task WriteOrDeleteAsync(string part, Func<Stream, Task> write, Func<string, Task> check)
+    {
+        try
+        {
+            await using (FileStream file = StagingFiles.CreatePrivate(part))
+            {
+                await write(file);
+                file.Flush(flushToDisk: true);
+            }
+
+            await check(part);
+        }
+        catch
+        {
+            FileRetry.TryDelete(part);
+            throw;
+        }
+    }
 }

@@ -20,13 +20,13 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
 
     private bool IsSingle => servers.Count == 1;
 
-    /// <summary>A warning for the confirmation prompt if there is only one API server; otherwise empty.</summary>
+    /// <summary>A warning to append to a sentence that has no final period. Empty unless there is only one API server.</summary>
     public string OutageNotice => IsSingle
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
     /// <summary>
-    /// Restarts the API servers one at a time, starting with those that are not ready, and even if no other is ready. A failure stops the
-    /// remaining restarts only if that API server was ready before.
+    /// Restarts the API servers one at a time, starting with those that are not ready. Unlike <c>RunAsync</c>, it does not wait for
+    /// another API server to be ready. A failure stops the remaining restarts only if that API server was ready before.
     /// </summary>
     /// <param name="restart">Restarts an API server. Throws unless the API server is ready afterwards.</param>
     /// <returns>The restarts that failed.</returns>
@@ -88,13 +88,23 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
     {
         IApiServer[] others = [.. servers.Where(other => other.HostName != server.HostName)];
         var poll = new Poll(clock, timeout, Pause);
-        while (!(await Task.WhenAll(others.Select(other => other.IsReadyAsync(cancellationToken)))).Contains(true)
-            && await server.IsReadyAsync(cancellationToken) != false)
+        while (await MayBeLastReadyAsync())
         {
             if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdHostException(EtcdError.ApiServerAvailabilityAtRisk, server.HostName) { Subject = server.HostName };
             }
+        }
+
+        async Task<bool> MayBeLastReadyAsync()
+        {
+            bool?[] othersReady = await Task.WhenAll(others.Select(other => other.IsReadyAsync(cancellationToken)));
+            if (othersReady.Any(isReady => isReady == true))
+            {
+                return false;
+            }
+
+            return await server.IsReadyAsync(cancellationToken) != false;
         }
     }
 }

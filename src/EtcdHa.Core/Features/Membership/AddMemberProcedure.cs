@@ -37,7 +37,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
                     state.HasOldData ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
                 ],
             },
-            joining.ClearHost("clear-host", isForGood: false).When(state.HasOldData),
+            joining.ClearHost("clear-host", isLeaving: false).When(state.HasOldData),
             .. Join(joining, state.IsListed),
             .. Finish(joining, joining.Topology, EtcdMembershipStatus.Joined, bootstrapWarning),
         ])

@@ -67,11 +67,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, <c>UpgradeSkipsVersion</c>, <c>DowngradeUnsupported</c>.</exception>
     public Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        _quorumGuard.RequireAsync(
-            Topology.Members,
-            (name, topology, other, host) => NextStartRule.ForceNewCluster(name, topology, other, host)
-                ?? (other.Name == Member.Name ? NextStartRule.WithNewManifest(name, topology, other, host) : null),
-            cancellationToken),
+        _quorumGuard.RequireAsync(Topology.Members, JoinRefusal, cancellationToken),
         RequireVersionAsync(cancellationToken));
 
     /// <inheritdoc cref="DataComparison.RequireJoinableAsync"/>
@@ -150,28 +146,34 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         await ObserveUntilAsync(IsHealthy, cancellationToken);
     }
 
-    /// <summary>A learner that never started would keep any other member from joining.</summary>
+    /// <summary>Removes the member if it is a learner that never started, because it would keep any other member from joining.</summary>
     public async Task RemoveUnstartedLearnerAsync(CancellationToken cancellationToken)
     {
-        // A learner that never started has no name in etcd's member list, so its ID is used as its name.
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
         if (view.Find(Member) is { IsLearner: true, HasStarted: false, Id: { } id })
         {
-            await RemoveAsync(id, onlyDead: true, cancellationToken);
-            await ClearHostAsync(isForGood: false, cancellationToken);
+            await RemoveAsync(id, refuseIfHealthy: true, cancellationToken);
+            await ClearHostAsync(isLeaving: false, cancellationToken);
             await OperationRecord.EndAsync(context.Hosts, OperationKind.MemberChange, cancellationToken);
             context.Events.Warning($"The new member {Member} never started and was removed. The cluster continues without it.");
         }
     }
 
     /// <summary>Removes the member from etcd's member list.</summary>
-    /// <param name="onlyDead">Whether to refuse the removal if the member has become healthy in the meantime.</param>
+    /// <param name="refuseIfHealthy">Whether to refuse the removal if the member has become healthy in the meantime.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>, <c>MemberAlreadyHealthy</c>.</exception>
-    public Task RemoveAsync(string id, bool onlyDead, CancellationToken cancellationToken) => _quorumGuard.ChangeMembersAsync(
-        new MemberRemoved(id), Removal, cancellationToken,
-        view => onlyDead && view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { ServingState: EtcdServingState.Serving } back
-            ? new EtcdClusterException(EtcdError.MemberAlreadyHealthy, Member.Name) { Subject = back }
-            : null);
+    public Task RemoveAsync(string id, bool refuseIfHealthy, CancellationToken cancellationToken)
+    {
+        return _quorumGuard.ChangeMembersAsync(new MemberRemoved(id), Removal, cancellationToken, RefusalIfHealthy);
+
+        EtcdClusterException? RefusalIfHealthy(ClusterView view)
+        {
+            EtcdQuorumMember? listed = view.Quorum.Members.FirstOrDefault(m => m.Id == id);
+            return refuseIfHealthy && listed is { ServingState: EtcdServingState.Serving }
+                ? new EtcdClusterException(EtcdError.MemberAlreadyHealthy, Member.Name) { Subject = listed }
+                : null;
+        }
+    }
 
     /// <summary>
     /// Stops the member first, so that client requests do not fail during its removal (see <see cref="GracefulRemoval"/>). If the
@@ -185,26 +187,27 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     }
 
     /// <summary>The phase for <see cref="ClearHostAsync"/>. If the host leaves the cluster permanently, it may be unreachable.</summary>
-    public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
+    public Phase ClearHost(string phaseId, bool isLeaving)
     {
-        Pending = Change.On(
-            Member,
-            $"stop etcd, and move aside its manifest{(isForGood ? ", certificates, kubelet configuration" : "")} and the data in "
-                + Topology.DataDirectory),
-        Apply = async token =>
+        string otherFiles = isLeaving ? ", certificates, kubelet configuration" : "";
+        return new(phaseId, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
         {
-            if (await ClearHostAsync(isForGood, token) is null && !isForGood)
+            Pending = Change.On(Member, $"stop etcd, and move aside its manifest{otherFiles} and the data in {Topology.DataDirectory}"),
+            Apply = async token =>
             {
-                throw new EtcdClusterException(EtcdError.MemberCleanupFailed, Member.Name) { Subject = Member };
-            }
-        },
-    };
+                if (await ClearHostAsync(isLeaving, token) is null && !isLeaving)
+                {
+                    throw new EtcdClusterException(EtcdError.MemberCleanupFailed, Member.Name) { Subject = Member };
+                }
+            },
+        };
+    }
 
     /// <summary>
     /// Verifies that the members have the same data, and clears the CORRUPT alarm, because no member can be added while it is active.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>, <c>DataComparisonFailed</c>, <c>AlarmDisarmFailed</c>.</exception>
-    public async Task ClearCorruptAsync(CancellationToken cancellationToken)
+    public async Task ClearCorruptAlarmAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
         RaisedAlarm[] corrupt =
@@ -216,14 +219,14 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     }
 
     /// <summary>Stops etcd on a former member's host by removing its manifest, and then moves its data directory aside.</summary>
-    /// <param name="isForGood">Whether the host leaves the cluster permanently. If so, the certificates and the kubelet's drop-in and
+    /// <param name="isLeaving">Whether the host leaves the cluster permanently. If so, the certificates and the kubelet's drop-in and
     /// configuration are also moved aside.</param>
     /// <returns>Null, after a warning, if the host is unreachable or now belongs to another cluster.</returns>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: etcd's member list could not be read, so nothing on the host
     /// was changed.</exception>
     /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member. <c>EtcdStopTimeout</c>: etcd did not
     /// stop in time.</exception>
-    public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
+    public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isLeaving, CancellationToken cancellationToken)
     {
         if (context.Hosts.IsForeign(Member))
         {
@@ -235,34 +238,34 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         try
         {
             HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
-            HostEtcd seen = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
-            if (seen.Data.Owner == EtcdDataOwner.AnotherCluster && isForGood)
+            HostEtcd hostEtcd = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
+            if (hostEtcd.Data.Owner == EtcdDataOwner.AnotherCluster && isLeaving)
             {
-                context.Events.Warning($"{session.HostName} was not changed: {seen.Data.Text}.");
+                context.Events.Warning($"{session.HostName} was not changed: {hostEtcd.Data.Text}.");
                 return null;
             }
 
-            if (NextStartRule.ForRemoval(session.HostName, Topology, Member, seen) is { } refusal)
+            if (NextStartRule.ForRemoval(session.HostName, Topology, Member, hostEtcd) is { } refusal)
             {
                 throw refusal;
             }
 
             // No current member may use the data. Another command may have added the member again, or its address may now belong to the
             // host of a current member.
-            EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
-            if (MemberListRule.Unavailable(now) is { } unavailable)
+            EtcdQuorum quorum = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
+            if (MemberListRule.Unavailable(quorum) is { } unavailable)
             {
                 throw unavailable;
             }
 
-            if (seen.DataIds is { } ids && now.Members.FirstOrDefault(m => m.Id == EtcdIds.Hex(ids.MemberId)) is { } still)
+            if (hostEtcd.DataIds is { } ids && quorum.Members.FirstOrDefault(m => m.Id == EtcdIds.Hex(ids.MemberId)) is { } owner)
             {
-                throw new EtcdHostException(EtcdError.HostDataInUse, session.HostName, still.Name) { Subject = still };
+                throw new EtcdHostException(EtcdError.HostDataInUse, session.HostName, owner.Name) { Subject = owner };
             }
 
             InspectedHost host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
             return await MemberRemover.RemoveAsync(
-                session, Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !isForGood);
+                session, Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !isLeaving);
         }
         catch (EtcdSshException e)
         {
@@ -305,6 +308,16 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 FollowUps.ApplyTopology);
     }
 
+    private EtcdHostException? JoinRefusal(string hostName, EtcdTopology topology, EtcdMember other, HostEtcd host)
+    {
+        if (NextStartRule.ForceNewCluster(hostName, topology, other, host) is { } refusal)
+        {
+            return refusal;
+        }
+
+        return other.Name == Member.Name ? NextStartRule.WithNewManifest(hostName, topology, other, host) : null;
+    }
+
     private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };
 
     // Returns the last view if the timeout expires.
@@ -316,15 +329,15 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
-        HostEtcd seen = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
-        string found = seen.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
+        HostEtcd hostEtcd = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
+        string found = hostEtcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
         if (found != id)
         {
             string change = $"{Topology.DataDirectory} does not hold the data of member {id} (member ID in that directory: {found})";
             throw new EtcdHostException(EtcdError.MemberIdentityConflict, session.HostName, Member.Name, change) { Subject = Member };
         }
 
-        if (seen.Stopped is not null)
+        if (hostEtcd.Stopped is not null)
         {
             throw new EtcdHostException(EtcdError.MemberStopped, session.HostName, Member) { Subject = Member };
         }
@@ -332,6 +345,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     private async Task RequireVersionAsync(CancellationToken cancellationToken)
     {
+        // The member starts without a manifest or data, so the rule compares only its etcd version with those of the running members.
         var absent = new HostEtcd([], [], IsKubeletRunning: true, Manifest: null, new DataOwnership(EtcdDataOwner.None, ""));
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
         if (RestartRule.Refusal(context.Hosts.NameOf(Member), Member, EtcdManifest.Write(Topology, Member), absent, view) is { } refusal)
@@ -353,19 +367,23 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             EtcdQuorumMember? found = view.Find(Member);
             ulong raftIndex = found?.Health?.RaftIndex ?? 0;
             ulong newest = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
-            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && raftIndex + MaxLag(newest) >= newest))
+            bool hasCaughtUp = found is { Health.Healthy: true } && raftIndex + MaxLag(newest) >= newest;
+            if (found is not null && (hasCaughtUp || !found.IsLearner))
             {
                 return found;
             }
 
-            string how = found?.Health is { Healthy: true }
+            string status = found?.Health is { Healthy: true }
                 ? string.Create(
                     CultureInfo.InvariantCulture, $"{raftIndex} of {newest} entries, {100 * raftIndex / Math.Max(1, newest)} %")
                 : found?.Reason ?? "the member is not in etcd's member list";
-            context.Events.Progress(Member, $"Waiting for the member to catch up: {how}");
+            context.Events.Progress(Member, $"Waiting for the member to catch up: {status}");
             if (!await poll.NextAsync(cancellationToken))
             {
-                throw new EtcdTimeoutException(EtcdError.LearnerCatchUpTimeout, Member.Name, limit.TotalSeconds, how) { Subject = Member };
+                throw new EtcdTimeoutException(EtcdError.LearnerCatchUpTimeout, Member.Name, limit.TotalSeconds, status)
+                {
+                    Subject = Member,
+                };
             }
         }
     }

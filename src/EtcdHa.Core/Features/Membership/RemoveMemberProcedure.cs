@@ -37,7 +37,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
                 Apply = token => leaving.RemoveGracefullyAsync(state.Id!, token),
                 IsPointOfNoReturn = true,
             }.When(state.Id is not null),
-            leaving.ClearHost("clear-host", isForGood: true),
+            leaving.ClearHost("clear-host", isLeaving: true),
             .. Finish(leaving, state.Desired, EtcdMembershipStatus.Removed, keyWarning),
         ]);
     }

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Features.Membership;
 /// <param name="id">The member's ID, in hex.</param>
 internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, string id) : MembershipProcedure<EtcdQuorum>(context)
 {
-    private Disruption Removal => new(EtcdQuorumAction.Remove, []) { OtherId = id };
+    private Disruption Removal => new(EtcdQuorumAction.Remove, []) { UnknownMemberId = id };
 
     protected override ProcedurePlan Plan(EtcdQuorum state)
     {

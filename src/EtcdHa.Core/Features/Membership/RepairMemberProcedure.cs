@@ -49,16 +49,16 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
             new Phase("remove-member", $"Remove {Member} from the cluster")
             {
                 Pending = Change.OnCluster($"remove member {state.Listed?.Id}"),
-                Apply = token => removed.RemoveAsync(state.Listed!.Id!, onlyDead: state.DataFault is null, token),
+                Apply = token => removed.RemoveAsync(state.Listed!.Id!, refuseIfHealthy: state.DataFault is null, token),
                 IsPointOfNoReturn = true,
             }.When(state.Listed?.Id is not null),
-            leaving.ClearHost("clear-old-host", isForGood: true).When(state.ChangesHost),
+            leaving.ClearHost("clear-old-host", isLeaving: true).When(state.ChangesHost),
             CertificateReissue.For(Context.With(joining.Topology), state.WithoutCertificates),
-            joining.ClearHost("clear-host", isForGood: false),
+            joining.ClearHost("clear-host", isLeaving: false),
             new("clear-corrupt-alarm", "If etcd has a CORRUPT alarm, verify that the remaining members have identical data")
             {
                 Pending = Change.OnCluster("disarm the CORRUPT alarm, if it is raised"),
-                Apply = joining.ClearCorruptAsync,
+                Apply = joining.ClearCorruptAlarmAsync,
             },
         ];
         return new(Summary(state),

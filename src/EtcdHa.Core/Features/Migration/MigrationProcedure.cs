@@ -152,7 +152,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
                 token => RequirePeerPortAsync(member, token),
                 .. state.IsListed(member) ? [] : beforeFirst,
             ];
-            Phase[] phases = [joining.ClearHost("clear-host", isForGood: false).When(hasOldData), .. Join(joining, state.IsListed(member))];
+            Phase[] phases = [joining.ClearHost("clear-host", isLeaving: false).When(hasOldData), .. Join(joining, state.IsListed(member))];
             foreach (Phase phase in phases)
             {
                 yield return phase with { Id = $"{phase.Id}-{member}", Preconditions = [.. checks, .. phase.Preconditions] };

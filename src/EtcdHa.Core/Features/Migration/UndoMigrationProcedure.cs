@@ -39,7 +39,7 @@ internal sealed class UndoMigrationProcedure(ClusterContext context, IReadOnlyLi
 
             // A host that the migration has not touched is left alone, even if -NewMember lists it.
             .. Topologies.New.Intersect(state.Records.Keys.Union(leaving))
-                .Select(member => For(Topologies.Combined, member).ClearHost($"clear-host-{member}", isForGood: true)),
+                .Select(member => For(Topologies.Combined, member).ClearHost($"clear-host-{member}", isLeaving: true)),
             new Phase("update-topology", "Record that the migration is over")
             {
                 Pending = [.. Change.OnWorkstation("update the topology"), .. Change.On(Topologies.Old, "delete the record")],

@@ -16,6 +16,7 @@ internal sealed class ShellCheck : IHostCheck
         "sync", "systemctl", "tail", "timeout", "tr",
     ];
 
+    // The last line shows that the script ran to its end.
     public HostQuery Query(PreflightSubject subject) => new($$"""
         for tool in {{PosixShell.Join(Tools)}}; do command -v "$tool" >/dev/null || printf 'tool-missing|%s\n' "$tool"; done
         echo 'tools|'
@@ -24,10 +25,19 @@ internal sealed class ShellCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         string[] missing = answer.Values("tool-missing");
-        yield return answer.Value("tools") is null ? Unknown(EtcdHostCheckKind.Shell, "which programs are installed")
-            : missing.Length == 0 ? Pass(EtcdHostCheckKind.Shell, "the shell works, and all required programs are installed")
-            : Error(
+        if (answer.Value("tools") is null)
+        {
+            yield return Unknown(EtcdHostCheckKind.Shell, "which programs are installed");
+        }
+        else if (missing.Length == 0)
+        {
+            yield return Pass(EtcdHostCheckKind.Shell, "the shell works, and all required programs are installed");
+        }
+        else
+        {
+            yield return Error(
                 EtcdHostCheckKind.Shell, $"required programs are missing: {string.Join(", ", missing)}",
                 "Install the missing programs. They are in the coreutils, findutils, grep, sed and systemd packages.");
+        }
     }
 }

@@ -16,8 +16,13 @@ internal static partial class KubeletJournal
     public static string Excerpt(string journal)
     {
         (string Severity, string Text)[] lines = [.. journal.Split('\n').Where(l => !string.IsNullOrWhiteSpace(l)).Select(Parse)];
-        bool hasFaults = lines.Any(l => l.Severity is "E" or "F");
-        return RemoteText.LastDistinct(lines.Where(l => !hasFaults || l.Severity is not ("I" or "W")).Select(l => l.Text), MaximumLines);
+        if (lines.Any(l => l.Severity is "E" or "F"))
+        {
+            // A line without a klog header has no severity, and is kept.
+            lines = [.. lines.Where(l => l.Severity is "E" or "F" or "")];
+        }
+
+        return RemoteText.LastDistinct(lines.Select(l => l.Text), MaximumLines);
     }
 
     /// <summary>Returns the reasons that the kubelet has logged for pods that it could not start, oldest first.</summary>

@@ -7,7 +7,7 @@ internal static class SudoRefusal
 {
     // The first match wins. sudo also prints a password message when the terminal is missing or the account is locked, so those entries
     // come first.
-    private static readonly (string Message, EtcdError? Id)[] Refusals =
+    private static readonly (string Message, EtcdError Id)[] Refusals =
     [
         ("account is locked", EtcdError.SudoAccountRejected),
         ("Account expired or PAM config lacks", EtcdError.SudoAccountRejected),
@@ -33,18 +33,20 @@ internal static class SudoRefusal
     public static EtcdSudoException? Recognize(ReadOnlySpan<byte> errorOutput, string host, string marker)
     {
         string prompt = marker + RemoteShellProtocol.Prompt;
-        string[] all = Encoding.UTF8.GetString(errorOutput).Split('\n');
-        bool promptedTwice = all.Count(line => line.Contains(prompt, StringComparison.Ordinal)) > 1;
-        string text = string.Join('\n', all.Where(line => !line.Contains(prompt, StringComparison.Ordinal)));
-        string[] lines =
-        [
-            .. all.Where(l => l.Contains("sudo", StringComparison.Ordinal) || l.StartsWith("Sorry, user", StringComparison.Ordinal)),
-        ];
-        EtcdError? id = Refusals.FirstOrDefault(refusal => text.Contains(refusal.Message, StringComparison.Ordinal)).Id
-            ?? (promptedTwice ? EtcdError.SudoPasswordIncorrect : null);
-        if (id is { } known)
+        string[] lines = Encoding.UTF8.GetString(errorOutput).Split('\n');
+        string text = string.Join('\n', lines.Where(line => !line.Contains(prompt, StringComparison.Ordinal)));
+        foreach ((string message, EtcdError id) in Refusals)
         {
-            return WithText(known);
+            if (text.Contains(message, StringComparison.Ordinal))
+            {
+                return WithText(id);
+            }
+        }
+
+        bool promptedTwice = lines.Count(line => line.Contains(prompt, StringComparison.Ordinal)) > 1;
+        if (promptedTwice)
+        {
+            return WithText(EtcdError.SudoPasswordIncorrect);
         }
 
         if (lines.Any(IsMissing))

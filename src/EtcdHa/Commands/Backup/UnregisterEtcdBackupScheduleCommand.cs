@@ -39,5 +39,5 @@ public sealed class UnregisterEtcdBackupScheduleCommand : ProcedureCommand
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new BackupScheduleProcedure(context, members, null);
+        => new BackupScheduleProcedure(context, members, schedule: null);
 }

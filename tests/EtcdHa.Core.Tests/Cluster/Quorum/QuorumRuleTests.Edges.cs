@@ -127,7 +127,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("SSNS", "9", 3)]
     public void A_member_that_is_not_in_the_topology_is_found_by_its_ID(string members, string id, int staying)
     {
-        var removal = new Disruption(Remove, []) { OtherId = id };
+        var removal = new Disruption(Remove, []) { UnknownMemberId = id };
 
         Assert.Equal((staying, id), (QuorumRule.Decide(removal, View(members, inTopology: 2)).Remaining, removal.Names));
     }
@@ -181,7 +181,7 @@ public sealed partial class QuorumRuleTests
     {
         ClusterView view = Change(View("SSN"), (m, i) => i == 2 ? m with { Id = null } : m);
 
-        Assert.Equal(["infra0"], new Disruption(Restart, view.Quorum.Topology.Members[0]).In(view).Select(m => m.Name));
+        Assert.Equal(["infra0"], new Disruption(Restart, view.Quorum.Topology.Members[0]).EntriesIn(view).Select(m => m.Name));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class BackupRetentionTests
         EtcdBackup other = Backup("b", 400);
 
         IReadOnlyList<EtcdBackup> outdated =
-            new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).SelectForDeletion([.. backups, other], _ => true, Assert.Fail);
+            new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).SelectForDeletion([.. backups, other], AllIntact, Assert.Fail);
 
         // Last: the newest two. Hourly: 10, 9 and 8 o'clock. Daily: the 23rd and 22nd. Weekly: this week and the week to the 20th.
         string[] kept = ["23 10:30", "23 10:00", "23 09:30", "23 08:30", "22 23:30", "20 23:30"];
@@ -28,10 +28,10 @@ public sealed class BackupRetentionTests
     public void The_newest_verified_backup_that_is_still_intact_is_kept()
     {
         EtcdBackup[] backups = [Backup("a", 0, isVerified: false), Backup("a", 1), Backup("a", 2), Backup("a", 3)];
-        var retention = new BackupRetention(1, 0, 0, 0);
-        Assert.Equal([backups[2], backups[3]], retention.SelectForDeletion(backups, _ => true, Assert.Fail));
+        var retention = Keep(last: 1);
+        Assert.Equal([backups[2], backups[3]], retention.SelectForDeletion(backups, AllIntact, Assert.Fail));
         Assert.Equal([backups[1], backups[3]], retention.SelectForDeletion(backups, b => b != backups[1], Assert.Fail));
-        Assert.Empty(new BackupRetention(4, 0, 0, 0)
+        Assert.Empty(Keep(last: 4)
             .SelectForDeletion(backups, _ => throw new InvalidOperationException("nothing goes"), Assert.Fail));
     }
 
@@ -39,14 +39,14 @@ public sealed class BackupRetentionTests
     public void The_newest_backup_stays_although_it_is_not_verified()
     {
         EtcdBackup[] backups = [Backup("a", 0, isVerified: false), Backup("a", 1), Backup("a", 2)];
-        Assert.Equal([backups[2]], new BackupRetention(0, 0, 7, 0).SelectForDeletion(backups, _ => true, Assert.Fail));
+        Assert.Equal([backups[2]], Keep(daily: 7).SelectForDeletion(backups, AllIntact, Assert.Fail));
     }
 
     [Fact]
     public void The_daily_rule_prefers_a_verified_backup_to_a_newer_unverified_backup()
     {
         EtcdBackup[] backups = [Backup("a", 0), Backup("a", 24, isVerified: false), Backup("a", 25)];
-        Assert.Equal([backups[1]], new BackupRetention(0, 0, 2, 0).SelectForDeletion(backups, _ => true, Assert.Fail));
+        Assert.Equal([backups[1]], Keep(daily: 2).SelectForDeletion(backups, AllIntact, Assert.Fail));
     }
 
     [Fact]
@@ -55,16 +55,17 @@ public sealed class BackupRetentionTests
         EtcdBackup any = Backup("a", 0);
         EtcdBackup[] backups =
             [.. Enumerable.Range(10, 2).Select(r => any with { Path = $"r{r}", Snapshot = any.Snapshot with { Revision = r } })];
-        Assert.Equal([backups[0]], new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, Assert.Fail));
+        Assert.Equal([backups[0]], Keep(last: 1).SelectForDeletion(backups, AllIntact, Assert.Fail));
     }
 
     [Fact]
     public void A_later_backup_of_a_member_without_a_leader_ranks_below_the_good_backup_and_is_deleted()
     {
-        EtcdBackup good = At(Backup("a", 5), 27), stale = At(Backup("a", 0), 7) with { HasLeader = false };
+        EtcdBackup good = AtRevision(Backup("a", 5), 27);
+        EtcdBackup stale = AtRevision(Backup("a", 0), 7) with { HasLeader = false };
 
         Assert.Equal([good, stale], BackupRetention.ByCluster([stale, good]).Single());
-        Assert.Equal([stale], new BackupRetention(1, 0, 0, 0).SelectForDeletion([stale, good], _ => true, Assert.Fail));
+        Assert.Equal([stale], Keep(last: 1).SelectForDeletion([stale, good], AllIntact, Assert.Fail));
     }
 
     [Theory]
@@ -73,10 +74,10 @@ public sealed class BackupRetentionTests
     public void Nothing_is_removed_while_the_last_backup_shows_a_data_loss(long revision, bool isMarked)
     {
         List<string> warnings = [];
-        EtcdBackup[] backups =
-            [At(Backup("a", 9), 20), At(Backup("a", 8), 21), At(Backup("a", 0), revision) with { IsAfterDataLoss = isMarked }];
+        EtcdBackup last = AtRevision(Backup("a", 0), revision) with { IsAfterDataLoss = isMarked };
+        EtcdBackup[] backups = [AtRevision(Backup("a", 9), 20), AtRevision(Backup("a", 8), 21), last];
 
-        Assert.Empty(new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, warnings.Add));
+        Assert.Empty(Keep(last: 1).SelectForDeletion(backups, AllIntact, warnings.Add));
         Assert.Single(warnings);
         Assert.Equal(backups[1], BackupRetention.ByCluster(backups).Single()[0]);
     }
@@ -84,11 +85,11 @@ public sealed class BackupRetentionTests
     [Fact]
     public void Nothing_is_removed_while_the_cluster_has_the_data_of_another_cluster()
     {
-        EtcdBackup last = At(Backup("a", 0), 900) with { IsAfterDataLoss = true };
-        EtcdBackup[] backups =
-            [At(Backup("a", 9), 20), At(Backup("a", 8), 21), last with { Snapshot = last.Snapshot with { ClusterUid = "other" } }];
+        EtcdBackup last = AtRevision(Backup("a", 0), 900) with { IsAfterDataLoss = true };
+        EtcdBackup foreign = last with { Snapshot = last.Snapshot with { ClusterUid = "other" } };
+        EtcdBackup[] backups = [AtRevision(Backup("a", 9), 20), AtRevision(Backup("a", 8), 21), foreign];
 
-        Assert.Empty(new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true, _ => { }));
+        Assert.Empty(Keep(last: 1).SelectForDeletion(backups, AllIntact, _ => { }));
     }
 
     [Theory]
@@ -96,30 +97,34 @@ public sealed class BackupRetentionTests
     [InlineData("a", "accepted")]
     public void The_retention_continues_after_a_restore_or_an_accepted_loss_and_keeps_the_best_old_backup(string id, string uid)
     {
-        EtcdBackup[] old = [At(Backup("a", 9), 20), At(Backup("a", 8), 21), At(Backup("a", 7), 3) with { IsAfterDataLoss = true }];
-        EtcdBackup current = At(Backup(id, 0), 1000) with { ClusterUid = uid };
+        EtcdBackup afterLoss = AtRevision(Backup("a", 7), 3) with { IsAfterDataLoss = true };
+        EtcdBackup[] old = [AtRevision(Backup("a", 9), 20), AtRevision(Backup("a", 8), 21), afterLoss];
+        EtcdBackup current = AtRevision(Backup(id, 0), 1000) with { ClusterUid = uid };
 
-        Assert.Equal([old[0], old[2]], new BackupRetention(1, 0, 0, 0).SelectForDeletion([.. old, current], _ => true, Assert.Fail));
+        Assert.Equal([old[0], old[2]], Keep(last: 1).SelectForDeletion([.. old, current], AllIntact, Assert.Fail));
     }
 
     [Fact]
     public void An_old_backup_with_a_time_in_the_future_is_no_sign_of_a_data_loss()
     {
-        EtcdBackup future = At(Backup("a", -900), 5);
+        EtcdBackup future = AtRevision(Backup("a", -900), 5);
+        BackupRetention retention = Keep(last: 1) with { Now = Newest };
 
-        Assert.Equal(
-            [future],
-            new BackupRetention(1, 0, 0, 0) { Now = Newest }.SelectForDeletion([future, At(Backup("a", 0), 9)], _ => true, Assert.Fail));
+        Assert.Equal([future], retention.SelectForDeletion([future, AtRevision(Backup("a", 0), 9)], AllIntact, Assert.Fail));
     }
 
-    private static EtcdBackup At(EtcdBackup backup, long revision)
+    private static BackupRetention Keep(int last = 0, int daily = 0) => new(Last: last, Hourly: 0, Daily: daily, Weekly: 0);
+
+    private static bool AllIntact(EtcdBackup backup) => true;
+
+    private static EtcdBackup AtRevision(EtcdBackup backup, long revision)
         => backup with { ClusterUid = "uid", Snapshot = backup.Snapshot with { Revision = revision } };
 
-    private static EtcdBackup Backup(string cluster, double hoursAgo, bool isVerified = true) => new()
+    private static EtcdBackup Backup(string clusterId, double hoursAgo, bool isVerified = true) => new()
     {
-        Path = $"/backups/{cluster}-{hoursAgo}.db",
+        Path = $"/backups/{clusterId}-{hoursAgo}.db",
         Cluster = "prod",
-        ClusterId = cluster,
+        ClusterId = clusterId,
         Time = Newest.AddHours(-hoursAgo),
         Source = "infra0",
         Snapshot = new EtcdSnapshot

@@ -30,13 +30,13 @@ public sealed class ClusterMembershipTests
         var health = new FakeHealth { Leader = "infra1", Members = members };
         ClusterMembership membership = OfFirst(cluster, hosts, health);
 
-        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => membership.ClearHostAsync(isForGood: false, token));
+        EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => membership.ClearHostAsync(isLeaving: false, token));
 
         Assert.Equal(("HostDataInUse", "manifest"), (error.ErrorId, cluster.Host.Read(MemberSteps.ManifestPath)));
         Assert.True(File.Exists(cluster.Host[wal]));
 
         health.Members = members[1..];
-        Assert.Equal(EtcdChange.MovedAside, (await membership.ClearHostAsync(isForGood: false, token))?.Status);
+        Assert.Equal(EtcdChange.MovedAside, (await membership.ClearHostAsync(isLeaving: false, token))?.Status);
         Assert.False(File.Exists(cluster.Host[wal]));
     }
     // Each move is valid by itself, but if all addresses change at once, no member finds its peers.

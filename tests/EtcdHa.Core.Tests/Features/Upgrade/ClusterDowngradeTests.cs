@@ -28,15 +28,15 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     private readonly List<ScriptedEtcd> _etcds = [];
     private readonly ConcurrentQueue<(DowngradeRequest.Types.DowngradeAction, string)> _sent = [];
     private readonly int[] _statusQueries = new int[3];
-    private EtcdClusterClient? _health;
+    private EtcdClusterClient? _client;
     private EtcdTopology? _topology;
     private bool _isEnabled;
     private bool _isAnswerLost;
-    private int _ignored;
+    private int _requestsToIgnore;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private EtcdClusterClient Health => _health ?? throw new InvalidOperationException("InitializeAsync has not run.");
+    private EtcdClusterClient Client => _client ?? throw new InvalidOperationException("InitializeAsync has not run.");
 
     private EtcdTopology Topology => _topology ?? throw new InvalidOperationException("InitializeAsync has not run.");
 
@@ -65,13 +65,13 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         Write(staging.CertificatePath(Topology.Members[0], KubeadmCertificates.HealthcheckClientName), certificate);
         Write(staging.KeyPath(Topology.Members[0], KubeadmCertificates.HealthcheckClientName), key);
         var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
-        _health = new EtcdClusterClient(
+        _client = new EtcdClusterClient(
             new HealthProbe(new EtcdHealthClient(), null, targets), null!, staging.Path, TimeSpan.FromSeconds(20));
     }
 
     public async ValueTask DisposeAsync()
     {
-        await Health.DisposeAsync();
+        await Client.DisposeAsync();
         foreach (ScriptedEtcd etcd in _etcds)
         {
             await etcd.DisposeAsync();
@@ -89,7 +89,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         _isAnswerLost = isAnswerLost;
         await SetAsync(Target);
         Assert.All(
-            await Health.CheckAsync(Topology, Token), row => Assert.Equal(("3.5.0", "3.5.0"), (row.DowngradeTarget, row.StorageVersion)));
+            await Client.CheckAsync(Topology, Token), row => Assert.Equal(("3.5.0", "3.5.0"), (row.DowngradeTarget, row.StorageVersion)));
 
         await SetAsync(Target);
         Assert.Equal([(Enable, "3.5")], _sent);
@@ -102,7 +102,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         await SetAsync(null);
         await SetAsync(null);
 
-        Assert.All(await Health.CheckAsync(Topology, Token), row => Assert.Null(row.DowngradeTarget));
+        Assert.All(await Client.CheckAsync(Topology, Token), row => Assert.Null(row.DowngradeTarget));
         Assert.Equal([(Enable, "3.5"), (Cancel, "")], _sent);
     }
 
@@ -110,7 +110,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     public async Task A_downgrade_cancellation_that_etcd_accepts_but_ignores_is_sent_again()
     {
         await SetAsync(Target);
-        _ignored = 1;
+        _requestsToIgnore = 1;
         await SetAsync(null, new FastClock());
 
         Assert.False(_isEnabled);
@@ -118,7 +118,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
     }
 
     private Task SetAsync(Version? target, TimeProvider? clock = null)
-        => ClusterDowngrade.SetAsync(Health, Topology, target, clock ?? TimeProvider.System, Token);
+        => ClusterDowngrade.SetAsync(Client, Topology, target, clock ?? TimeProvider.System, Token);
 
     private static void Write(string path, string text)
     {
@@ -149,7 +149,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
             return StatusCode.FailedPrecondition;
         }
 
-        if (_ignored-- > 0)
+        if (_requestsToIgnore-- > 0)
         {
             return new DowngradeResponse { Version = "3.6" };
         }
@@ -160,6 +160,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
 
     private sealed class FastClock : TimeProvider
     {
+        // Elapsed time is ticks divided by this frequency, so time passes four times as fast.
         public override long TimestampFrequency => base.TimestampFrequency / 4;
     }
 }

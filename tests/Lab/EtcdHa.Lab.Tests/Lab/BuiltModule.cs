@@ -12,7 +12,6 @@ internal static class BuiltModule
 
     public static string Manifest { get; } = Path.Combine(Root, "EtcdHa.psd1");
 
-    // Runs before any test.
     [ModuleInitializer]
     internal static void ResolveTheModel() => AssemblyLoadContext.Default.Resolving += (context, name) =>
         name.Name == "EtcdHa.Model" ? context.LoadFromAssemblyPath(Path.Combine(Root, "bin", "EtcdHa.Model.dll")) : null;

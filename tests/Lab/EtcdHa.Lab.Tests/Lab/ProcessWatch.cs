@@ -1,6 +1,6 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>Records the arguments and environment of every process on a host, until it is disposed.</summary>
+/// <summary>Samples the arguments and environment of a host's processes every 50 ms, until it is disposed or has 5000 samples.</summary>
 internal sealed class ProcessWatch(LabHost host) : IDisposable
 {
     private readonly IDisposable _watch = host.Inject("""

@@ -17,7 +17,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     [LabFact]
     public void Fault19_A_cluster_is_restored_from_the_survivor_only_after_its_quorum_is_permanently_lost()
     {
-        EtcdTopology topology = Begin();
+        EtcdTopology topology = InstallCluster();
         Etcdctl(topology, "put kept survivor");
         long revision = Revision(topology);
         IDisposable apiServer = ApiServer.Run(_hosts[0]);
@@ -28,7 +28,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal("ClusterHasQuorum", Refusal("-FromMember infra0"));
         Assert.Equal("ClusterNameMismatch", Refusal("-FromMember infra0", "another"));
 
-        long seen = Watch(from: 1);
+        long seen = FirstWatchedRevision(from: 1);
         using (Faults.WithoutSsh(_hosts[1]))
         using (Faults.WithoutSsh(_hosts[2]))
         {
@@ -58,14 +58,14 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal("", Etcdctl(restored.Topology, "get etcdha --prefix --keys-only"));
 
         // A client that resumes its watch learns that it must read everything again. No revision that it has seen is reused.
-        Assert.True(Watch(from: seen + 1) >= seen + 1_000_000_000);
+        Assert.True(FirstWatchedRevision(from: seen + 1) >= seen + 1_000_000_000);
         Assert.Contains("/var/lib/etcd.", _hosts[0].Root("ls -d /var/lib/etcd.*/member"), StringComparison.Ordinal);
     }
 
     [LabFact]
     public void Faults73_74_A_killed_snapshot_restore_after_total_data_loss_is_resumed_from_another_workstation()
     {
-        EtcdTopology topology = Begin();
+        EtcdTopology topology = InstallCluster();
         Etcdctl(topology, "put kept snapshot");
         RaiseNoSpace(topology);
         Save(topology);
@@ -88,7 +88,9 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         }
 
         Assert.All(_hosts, host => Assert.Equal("", host.Root("pgrep -x etcd || :")));
-        string made = _hosts[0].Root("stat -c %i /var/lib/etcd/restore/data/member/snap/db");
+
+        // The resumed restore must reuse the database that the killed restore prepared on infra0.
+        string restoredInode = _hosts[0].Root("stat -c %i /var/lib/etcd/restore/data/member/snap/db");
         string other = staging + "-other";
         WorkstationFiles.Copy(staging, other);
         _session.Set("staging", other);
@@ -96,7 +98,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         EtcdClusterRestore restored = Assert.Single(Restore($"-SnapshotPath '{staging}.db'").As<EtcdClusterRestore>());
 
         RequireComplete(restored);
-        Assert.Equal(made, _hosts[0].Root("stat -c %i /var/lib/etcd/member/snap/db"));
+        Assert.Equal(restoredInode, _hosts[0].Root("stat -c %i /var/lib/etcd/member/snap/db"));
         Assert.Equal("snapshot", Etcdctl(restored.Topology, "get kept --print-value-only"));
         Assert.Equal("", Etcdctl(restored.Topology, "alarm list"));
         ScriptResult compared = _session.Run("$topology | Get-EtcdMember -StagingPath $staging").RequireNoErrors();
@@ -108,7 +110,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     [LabFact]
     public void Fault75_An_etcd_that_cannot_bump_revisions_is_restored_only_with_AllowOldRevision()
     {
-        EtcdTopology topology = Begin("-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0");
+        EtcdTopology topology = InstallCluster("-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0");
         Etcdctl(topology, "put kept survivor");
         Wipe(_hosts[1], _hosts[2]);
         string manifest = _hosts[0].Sha256("/etc/kubernetes/manifests/etcd.yaml");
@@ -126,7 +128,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     [LabFact]
     public void A_snapshot_is_restored_without_a_lost_member_and_a_second_restore_has_higher_revisions()
     {
-        EtcdTopology topology = Begin();
+        EtcdTopology topology = InstallCluster();
         Etcdctl(topology, "put kept snapshot");
         string snapshot = Save(topology);
         Etcdctl(topology, "put kept later");
@@ -134,6 +136,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         EtcdClusterRestore first;
         try
         {
+            // Both hosts lose power, and only infra1 comes back.
             LabEnvironment.Lab("cut", "infra1");
             LabEnvironment.Lab("cut", "infra2");
             LabEnvironment.Lab("on", "infra1");
@@ -154,17 +157,19 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Etcdctl(topology, "put kept again");
         long seen = Revision(topology);
         Wipe([.. _hosts]);
+
+        // Remove the SHA-256 checksum from the end of the snapshot.
         File.WriteAllBytes(snapshot, File.ReadAllBytes(snapshot)[..^32]);
         Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}'"));
         Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}' -SourceCluster 1"));
         RequireComplete(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -SkipHashCheck").As<EtcdClusterRestore>()));
-        Assert.True(Watch(from: 1) > seen);
+        Assert.True(FirstWatchedRevision(from: 1) > seen);
     }
 
     [LabFact]
     public void A_topology_that_lists_only_the_survivor_is_restored()
     {
-        EtcdTopology topology = Begin();
+        EtcdTopology topology = InstallCluster();
         Etcdctl(topology, "put kept survivor");
         Wipe(_hosts[1], _hosts[2]);
         _session.Set("topology", topology with { Members = [topology.Members[0]] });
@@ -176,7 +181,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 
     public void Dispose() => _session.Dispose();
 
-    private EtcdTopology Begin(string parameters = GuideRun.DefaultTopology)
+    private EtcdTopology InstallCluster(string parameters = GuideRun.DefaultTopology)
     {
         string staging = clusters.Reset();
         EtcdTopology topology = GuideRun.Run(_hosts, staging, parameters).Topology;
@@ -211,7 +216,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
             .GetProperty("Status").GetProperty("header").GetProperty("revision").GetInt64();
 
     // The revision of the first event that etcdctl watch sees from a revision on, or the compact revision if that is later.
-    private long Watch(long from)
+    private long FirstWatchedRevision(long from)
     {
         string pki = Path.Combine(_session.Get<string>("staging").Single(), "infra0/pki/etcd");
         using Process client = Process.Start(new ProcessStartInfo(

@@ -51,14 +51,15 @@ internal static class SummarySection
     private static Markup Files(ClusterFacts facts)
     {
         EtcdFileCheck[] files = [.. facts.Hosts.SelectMany(host => host.FileChecks)];
-        int invalid = files.Count(file => !file.Passed);
-        bool hasAllHosts = facts.Hosts.Count == facts.Topology.Members.Count;
-        string where = (hasAllHosts ? "on " : $"on {facts.Hosts.Count} of ") + Plural.Of(facts.Topology.Members.Count, "host");
         if (files.Length == 0)
         {
             return Tile(Tone.Doubtful, "Files", "Not inspected", facts.DriftError ?? facts.Failure ?? NotRequested);
         }
 
+        bool hasAllHosts = facts.Hosts.Count == facts.Topology.Members.Count;
+        string hosts = Plural.Of(facts.Topology.Members.Count, "host");
+        string where = hasAllHosts ? $"on {hosts}" : $"on {facts.Hosts.Count} of {hosts}";
+        int invalid = files.Count(file => !file.Passed);
         if (invalid > 0)
         {
             return Tile(Tone.Bad, "Files", $"{invalid} of {files.Length} invalid", where);
@@ -105,7 +106,7 @@ internal static class SummarySection
             facts.OwnHosts.Select(host => host.Etcd.ManifestVersion).OfType<Version>().SelectMany(EtcdAdvisories.Of));
         Markup[] items =
         [
-            .. status.Findings.Where(f => f.IsProblem).OrderBy(f => f.Severity != EtcdFindingSeverity.Critical).Select(Finding),
+            .. status.Findings.Where(f => f.IsProblem).OrderByDescending(f => f.Severity == EtcdFindingSeverity.Critical).Select(Finding),
             .. advisories.Select(Advisory),
         ];
         return items.Length == 0

@@ -2,7 +2,6 @@ using System.Security;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
-/// <summary>Prompts the user for secrets. Implemented by callers that can interact with a user.</summary>
 internal interface ISshSecretPrompt
 {
     /// <param name="isRepeated">Whether the previous passphrase was wrong.</param>

@@ -12,11 +12,12 @@ internal static class Blocking
         Task.Factory.StartNew(function, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>Runs a cleanup action in the background after a task ends, regardless of the task's outcome.</summary>
-    public static void CleanUpAfter(Task task, Action clear) => task.ContinueWith(
+    public static void CleanUpAfter(Task task, Action cleanUp) => task.ContinueWith(
         ended =>
         {
+            // Reading the exception keeps it from being reported as unobserved.
             _ = ended.Exception;
-            clear();
+            cleanUp();
         },
         CancellationToken.None,
         TaskContinuationOptions.None,

@@ -2,7 +2,6 @@ using EtcdHa.Core.Transport.Ssh.Login;
 
 namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
-/// <summary>Which keyboard-interactive prompts receive the password.</summary>
 public sealed class SshPasswordLoginTests
 {
     [Theory]
