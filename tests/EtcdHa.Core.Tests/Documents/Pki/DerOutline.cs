@@ -1,5 +1,5 @@
-using System.Numerics;
 using System.Formats.Asn1;
+using System.Numerics;
 using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Documents.Pki;
