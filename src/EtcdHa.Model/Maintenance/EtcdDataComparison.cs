@@ -29,11 +29,11 @@ public sealed record EtcdDataComparison : ICompactJson
     /// <summary>Why the data could not be compared; empty if it was compared.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>The result as text, with what to do if the data differs.</summary>
+    /// <summary>The result as text.</summary>
     public string Finding => State switch
     {
         EtcdDataState.Consistent => "the data matches",
-        EtcdDataState.Inconsistent => "the member's data differs from the majority. Get-EtcdCluster -Detailed shows the next steps",
+        EtcdDataState.Inconsistent => "the member's data differs from the majority",
         EtcdDataState.NoMajority => "the members' data differs, and no majority of members has the same data. Do not restart any member",
         _ => $"not compared: {Reason}",
     };

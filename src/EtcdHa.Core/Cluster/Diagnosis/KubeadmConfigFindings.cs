@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Safety;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 

@@ -190,7 +190,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task Certificates_that_expire_within_a_month_cause_a_warning_with_the_renewal_command()
+    public async Task Certificates_that_expire_within_a_month_cause_a_warning_that_leads_to_the_diagnosis()
     {
         await using TestCluster cluster = await BuiltAsync(TimeSpan.FromDays(10));
 
@@ -201,7 +201,7 @@ public sealed class ClusterComparerTests
         Wording.Approve(Assert.Single(rows.Select(r => r.Expected).Distinct()));
         string warning = Assert.Single((await cluster.PlanAsync()).Warnings, w => w.Contains(" 30 ", StringComparison.Ordinal));
         Assert.Contains("infra0 etcd/peer, ", warning, StringComparison.Ordinal);
-        Assert.Contains("Update-EtcdCertificate -Within 30d", warning, StringComparison.Ordinal);
+        Assert.Contains("Get-EtcdCluster shows how to renew them", warning, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Maintenance;
+using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Tests.Engine;
 using Etcdserverpb;
 using Google.Protobuf;
@@ -127,7 +128,8 @@ public sealed class EtcdMaintenanceTests
             var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
             EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, Token));
             Assert.Equal("DataInconsistent", refused.ErrorId);
-            Assert.Contains("Repair-EtcdMember -Member infra1", refused.Message, StringComparison.Ordinal);
+            Assert.Matches("infra1[^;]*differs from the majority", refused.Message);
+            Assert.True(ErrorAdvice.Applies(refused));
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
 
             // Removing a good member would leave two different hashes without a majority.
