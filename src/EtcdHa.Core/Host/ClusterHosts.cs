@@ -41,8 +41,10 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public async Task<HostSession> OpenAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ThrowIfUnusable(member);
+
+        // The function is async, so that an invalid target fails the task. Lazy would throw it again at every access, also in DisposeAsync.
         Lazy<Task<HostSession>> opening = _sessions.GetOrAdd(
-            KeyOf(member), _ => new(() => HostSession.OpenAsync(connector, resolve(Redirected(member)), _run, _closing.Token)));
+            KeyOf(member), _ => new(async () => await HostSession.OpenAsync(connector, resolve(Redirected(member)), _run, _closing.Token)));
         try
         {
             return await opening.Value.WaitAsync(cancellationToken);

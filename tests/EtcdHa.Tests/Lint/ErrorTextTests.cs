@@ -62,7 +62,7 @@ public partial class ErrorTextTests
         Assert.Matches(instruction, "Run Repair-EtcdMember.");
         IEnumerable<string> code = Sources.SelectMany(source => source.Text.Split('\n'))
             .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal));
-        Assert.Empty(Texts.Values.Concat(code).Where(text => instruction.IsMatch(text)));
+        Assert.DoesNotContain(Texts.Values.Concat(code), instruction.IsMatch);
     }
 
     private static int Wanted(string text) => Placeholders(text).DefaultIfEmpty(-1).Max() + 1;
