@@ -18,7 +18,7 @@ public enum EtcdRecoveryMethod
     /// <summary>Re-create the cluster from the data of one surviving member: <c>Restore-EtcdCluster -FromMember</c>.</summary>
     RestoreFromMember,
 
-    /// <summary>Re-create the cluster from a snapshot: <c>Restore-EtcdCluster -Snapshot</c>.</summary>
+    /// <summary>Re-create the cluster from a snapshot: <c>Restore-EtcdCluster -SnapshotPath</c>.</summary>
     RestoreFromSnapshot,
 
     /// <summary>No data is available to recover from.</summary>

@@ -77,13 +77,12 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             IEnumerable<string> list => $"-{argument.Name} {string.Join(", ", list.Select(CommandText.Argument))}",
             _ => $"-{argument.Name} {CommandText.Argument((string)argument.Value)}",
         }));
-        bool isDefault = topology.Path is { } path && Path.Join(Path.GetDirectoryName(path), CommandText.StagingName) == stagingPath;
         if (Cmdlet == Proposals.ImportCmdlet)
         {
             return $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}";
         }
 
-        string withStagingPath = isDefault ? arguments : $"{arguments} -StagingPath {CommandText.Quote(stagingPath)}".Trim();
+        string withStagingPath = (arguments + CommandText.StagingArgument(topology, stagingPath)).Trim();
         return CommandText.For(topology, Cmdlet, withStagingPath);
     }
 }

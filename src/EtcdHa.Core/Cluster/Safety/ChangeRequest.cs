@@ -48,7 +48,7 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     /// Checks that the operation would neither wait for a member nor miss a host. This does not refuse a command, which waits and connects
     /// again, and then reports the real error. The advice cannot count on that, and recommends only operations that are ready.
     /// </summary>
-    public virtual bool IsReady(ClusterFacts facts) => Targets.All(facts.CanChange) && Operation switch
+    public virtual bool IsReady(ClusterFacts facts) => HasHosts(facts) && Operation switch
     {
         ClusterOperation.Install => !facts.IsBootstrapped
             || (facts.Staged.Ca is not null && facts.CanLock && Targets.All(member => HasManifestOrData(facts, member))),
@@ -84,6 +84,9 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
         EtcdQuorumDecision decision = facts.Decide(disruption);
         return facts.EtcdFailure ?? (decision.Verdict == EtcdQuorumVerdict.Deny ? disruption.Refusal(decision) : null);
     }
+
+    // The API servers are updated without the members' hosts.
+    private bool HasHosts(ClusterFacts facts) => Operation is ClusterOperation.ConfigureClients || Targets.All(facts.CanChange);
 
     private static bool HasManifestOrData(ClusterFacts facts, EtcdMember member) => facts.AwaitsBootstrap(member)
         || facts.HostOf(member)?.Etcd is not { Manifest: null, Data.Owner: not EtcdDataOwner.ThisMember };

@@ -24,6 +24,13 @@ internal static partial class CommandText
         => $"$topology = {(topology.Path is { } path ? $"Import-EtcdTopology {Quote(path)}" : "$topology")} | "
             + $"Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}";
 
+    /// <summary>Returns -StagingPath with a leading space; empty for the default staging folder.</summary>
+    public static string StagingArgument(EtcdTopology topology, string stagingPath)
+    {
+        bool isDefault = topology.Path is { } path && Path.Join(Path.GetDirectoryName(path), StagingName) == stagingPath;
+        return isDefault ? "" : $" -StagingPath {Quote(stagingPath)}";
+    }
+
     /// <summary>Returns a text as an argument of a command. The text is quoted unless it is a plain name or an IPv4 address.</summary>
     public static string Argument(string text)
     {

@@ -34,10 +34,9 @@ internal static class FirstInstallation
 
         void Add(string step, string cmdlet, string arguments)
         {
-            bool isDefaultFolder = Path.Join(Path.GetDirectoryName(topology.Path), CommandText.StagingName) == stagingPath;
-            string staging = isDefaultFolder ? "" : $"-StagingPath {CommandText.Quote(stagingPath)} ";
+            string all = $"{CommandText.StagingArgument(topology, stagingPath)} {arguments}".Trim();
             lines.Add($"  - {step}:");
-            lines.Add($"      {CommandText.For(topology, cmdlet, staging + arguments)}");
+            lines.Add($"      {CommandText.For(topology, cmdlet, all)}");
         }
     }
 }

@@ -37,7 +37,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public string? UndoCommand => _undoSnapshot is null ? null : CommandText.For(
         context.Topology, "Restore-EtcdCluster",
         $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback"
-            + (_undoCluster is null ? "" : $" -SourceCluster {_undoCluster}"));
+            + (_undoCluster is null ? "" : $" -SourceCluster {_undoCluster}")
+            + (request.LostMembers.Count == 0 ? "" : $" -LostMember {string.Join(", ", request.LostMembers.Select(CommandText.Argument))}")
+            + CommandText.StagingArgument(context.Topology, context.StagingPath));
 
     private RestoreInspector Inspector => field ??= new(context, request, Checks);
 

@@ -216,6 +216,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             if (failed.HasChangedHost)
             {
+                Context.Events.Recommend(FollowUps.RollBackUpgrade);
                 Record(hop);
             }
 

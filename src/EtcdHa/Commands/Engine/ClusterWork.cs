@@ -9,6 +9,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -111,7 +112,6 @@ internal sealed class ClusterWork(
         try
         {
             await work;
-            await RecommendAsync(cancellationToken);
         }
         catch (Exception e) when (e is not ClusterSkippedException)
         {
@@ -120,6 +120,8 @@ internal sealed class ClusterWork(
             await RecommendAsync(cancellationToken);
             throw;
         }
+
+        await RecommendAsync(cancellationToken);
     }
 
     /// <summary>A session needs a <see cref="HostRun"/> before it may change its host.</summary>
@@ -148,17 +150,22 @@ internal sealed class ClusterWork(
     /// <summary>Writes non-terminating errors, with the commands that resolve them.</summary>
     public async Task WriteErrorsAsync(IReadOnlyList<Failure> failures, CancellationToken cancellationToken)
     {
-        EtcdClusterStatus? status = null;
-        foreach (EtcdHaException error in failures.Select(failure => failure.Error).OfType<EtcdHaException>())
+        CountFailure();
+        EtcdHaException[] resolvable =
+            [.. failures.Select(failure => failure.Error).OfType<EtcdHaException>().Where(error => ErrorProposals.For(error) is not null)];
+        try
         {
-            if (ErrorProposals.For(error) is not null)
+            EtcdClusterStatus? status = null;
+            foreach (EtcdHaException error in resolvable)
             {
                 status ??= await ReadStatusForAdviceAsync(cancellationToken);
                 ErrorAdvice.Add(error, status);
             }
         }
-
-        WriteErrors(failures);
+        finally
+        {
+            WriteErrors(failures);
+        }
     }
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
@@ -266,8 +273,7 @@ internal sealed class ClusterWork(
     // Adds the next steps of the diagnosis to an error that the state of the cluster has caused.
     private async Task AdviseAsync(Exception error, CancellationToken cancellationToken)
     {
-        // The diagnosis can take many seconds. Count the failure first, so that no further cluster is changed in the meantime.
-        (pipeline as ClusterPipeline)?.Fail();
+        CountFailure();
         if (error is EtcdHaException { Findings.Count: 0 } own && ErrorAdvice.Applies(own))
         {
             ErrorAdvice.Add(own, await ReadStatusForAdviceAsync(cancellationToken));
@@ -281,12 +287,22 @@ internal sealed class ClusterWork(
             return;
         }
 
+        // The operator's variable does not have the changes of this command, but the staged copy does.
+        string staged = new StagingFolder(stagingPath).TopologyPath;
+        if (topology.Path is null && File.Exists(staged))
+        {
+            topology = topology with { Path = staged };
+        }
+
         EtcdClusterStatus status = await ReadStatusForAdviceAsync(cancellationToken);
         if (ErrorAdvice.AfterWarnings(_followUps.Distinct(), (ClusterFacts)status.Facts!) is { } steps)
         {
             pipeline.WriteWarning(steps);
         }
     }
+
+    // The diagnosis can take many seconds. The failure is counted first, so that no further cluster is changed in the meantime.
+    private void CountFailure() => (pipeline as ClusterPipeline)?.Fail();
 
     // This command still holds the locks.
     private Task<EtcdClusterStatus> ReadStatusForAdviceAsync(CancellationToken cancellationToken)

@@ -359,6 +359,11 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         string staging = FilePaths.New(this, StagingPath ?? Path.Combine(Path.GetDirectoryName(path)!, CommandText.StagingName));
         EtcdTopology? given = GivenTopology;
         bool usesDestination = given is null || CopyName is not null;
+        if (!usesDestination && Destination is not null)
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreParametersInvalid, "-Destination is only for a restore without a topology");
+        }
+
         EtcdTopology? existing = usesDestination && File.Exists(path) ? TopologyRules.Validate(TopologyStore.Load(path)).Topology : null;
         if (CopyName is not null)
         {
