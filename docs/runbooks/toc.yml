@@ -17,6 +17,7 @@
 - href: host-maintenance.md
 - href: database-full.md
 - href: take-over.md
+- href: rescue-stacked.md
 - href: migrate.md
 - href: unattended-jobs.md
 - name: Background

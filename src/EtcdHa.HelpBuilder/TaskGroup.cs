@@ -103,7 +103,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             ["Clear-EtcdAlarm", "Optimize-EtcdDatabase"]),
         new(
             "Take over an existing cluster",
-            ["docs/runbooks/take-over.md", "docs/runbooks/migrate.md"],
+            ["docs/runbooks/take-over.md", "docs/runbooks/rescue-stacked.md", "docs/runbooks/migrate.md"],
             new("Operating etcd clusters for Kubernetes", Operating),
             ["Import-EtcdCluster", "Import-EtcdKubeadmConfig", "Move-EtcdCluster"]),
         new(

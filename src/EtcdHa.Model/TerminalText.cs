@@ -28,9 +28,14 @@ internal static partial class TerminalText
         bool StartsCrLf(int index) => text.AsSpan(index).StartsWith("\r\n");
     }
 
-    /// <summary>Breaks a line at spaces, and keeps its indentation. An indented command is continued with backticks.</summary>
+    /// <summary>Breaks a line at spaces, and keeps its indentation. An indented cmdlet is continued with backticks.</summary>
     public static IEnumerable<string> Wrap(string line)
     {
+        if (ShellCommand().IsMatch(line))
+        {
+            return [Sanitize(line)];
+        }
+
         string prefix = ListPrefix().Match(line).Value;
         return Wrap(prefix, line[prefix.Length..], IndentedCommand().IsMatch(line) ? Backtick : "");
     }
@@ -99,8 +104,11 @@ internal static partial class TerminalText
     [GeneratedRegex(@"^ +(\$\w+ |[A-Z][a-z]+-Etcd)")]
     private static partial Regex IndentedCommand();
 
+    [GeneratedRegex("^ +sudo ")]
+    private static partial Regex ShellCommand();
+
     // The start of a command with arguments, and the spaces before it.
-    [GeneratedRegex(@" *(\$\w+ [=|]|\b[A-Z][a-z]+-[A-Z]\w+ (['""]|-LiteralPath ))")]
+    [GeneratedRegex(@"^ +sudo | *(\$\w+ [=|]|\b[A-Z][a-z]+-[A-Z]\w+ (['""]|-LiteralPath ))")]
     private static partial Regex Command();
 
     // A word with its leading spaces. A quoted path or a <placeholder> is one word, even if it contains spaces.

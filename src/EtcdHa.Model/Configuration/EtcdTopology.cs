@@ -127,7 +127,7 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     public bool CisHardening { get; init; }
 
-    /// <summary>The tool that manages the members. With any other tool than EtcdHa, the cluster is read-only.</summary>
+    /// <summary>The tool that manages the members. Another tool than EtcdHa keeps the flags, the certificates and the version.</summary>
     public EtcdManager ManagedBy { get; init; }
 
     /// <summary>The files that EtcdHa neither compares nor replaces. <c>Import-EtcdCluster</c> lists the files that differ.</summary>

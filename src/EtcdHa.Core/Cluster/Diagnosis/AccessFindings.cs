@@ -45,7 +45,7 @@ internal static class AccessFindings
     {
         Proposal unlock = new("Remove the locks.", "Unlock-EtcdHost")
         {
-            Request = new(ClusterOperation.Auxiliary, [.. facts.Topology.Members.Where(facts.CanChange)]) { WorksOnReadOnlyCluster = true },
+            Request = new(ClusterOperation.Auxiliary, [.. facts.Topology.Members.Where(facts.CanChange)]),
         };
         return facts.Migration is { } migration ? unlock.With("NewMember", migration.NewMembers.ToArray()) : unlock;
     }

@@ -21,14 +21,14 @@ internal sealed class Advice(ClusterFacts facts)
             Severity = severity,
             Member = member,
             Evidence = TerminalText.Sanitize(AsEvidence(evidence)),
-            Runbook = Runbooks.For(id),
+            Runbook = Runbooks.For(id, facts.Topology),
             Actions = Actions(proposals),
         };
 
     /// <summary>Returns the proposals that would not be refused, as actions for the operator.</summary>
     public IReadOnlyList<EtcdAction> Actions(IEnumerable<Proposal> proposals) =>
     [
-        .. OrOtherTool([.. proposals]).Select(AskDuringDataLoss).DistinctBy(p => p.Description)
+        .. Allowed(proposals.Select(AskDuringDataLoss)).DistinctBy(p => p.Description)
             .Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
     ];
 
@@ -66,15 +66,23 @@ internal sealed class Advice(ClusterFacts facts)
             : proposal;
     }
 
-    private IEnumerable<Proposal> OrOtherTool(Proposal[] proposals)
-        => ReadOnlyRule.ManagerOf(facts.Topology) is { } manager && proposals.Any(p => p.Request is { WorksOnReadOnlyCluster: false })
-            ? Allowed(proposals).Append(Proposals.Manual($"The cluster is read-only in EtcdHa. Fix this problem with {manager}."))
-            : Allowed(proposals);
+    private Proposal WithOtherTool(Proposal proposal, ChangeRequest request)
+        => new($"{proposal.Description} {ManagerRule.Instructions(facts, request)}")
+        {
+            Condition = proposal.Condition,
+            Members = proposal.Members,
+            DataLoss = proposal.DataLoss,
+        };
 
     // Returns the proposal if it would not be refused. If it would be refused only because the workstation's files are out of date,
-    // returns the command that updates them. Otherwise, returns null.
+    // returns the command that updates them. If it is another tool's job, returns that tool's commands. Otherwise, returns null.
     private Proposal? Allowed(Proposal proposal)
     {
+        if (proposal is { Helps: true, Request: { } other } && !ManagerRule.Allows(facts.Topology, other))
+        {
+            return facts.Migration is null ? WithOtherTool(proposal, other) : null;
+        }
+
         if (!IsPossible(proposal))
         {
             return null;

@@ -35,10 +35,8 @@ internal static class DataFindings
         if (facts.DataLoss is { } loss)
         {
             Proposal accept = advice.Commands.AcceptDataLoss().If(EtcdActionCondition.DataIsUnwanted, "If the lost data is not needed");
-            IEnumerable<Proposal> restores = facts.Topology.ManagedBy == EtcdManager.EtcdHa
-                ? RestoreAdvice.Of(advice) : RestoreAdvice.ByHand(advice);
             yield return advice.Finding(
-                ClusterDataLost, Critical, null, $"the cluster has lost data: {loss.Evidence}", restores.Append(accept));
+                ClusterDataLost, Critical, null, $"the cluster has lost data: {loss.Evidence}", RestoreAdvice.Of(advice).Append(accept));
         }
         else if (facts is { UidKeyError: { } error, UidKeys.Count: 0 } && !AccessFindings.IsAuthError(error))
         {
@@ -81,7 +79,7 @@ internal static class DataFindings
         ClusterFacts facts = advice.Facts;
         Proposals commands = advice.Commands;
         string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
-        Proposal raiseQuota = commands.Apply($"Raise {EtcdQuota.Flag} in the topology, unless you can delete unneeded keys.");
+        Proposal raiseQuota = commands.Apply($"Raise {EtcdQuota.Flag} in {commands.Settings}, unless you can delete unneeded keys.");
         Proposal raiseQuotaNext = raiseQuota.If(EtcdActionCondition.ProblemPersists, "If the database stays too large");
         foreach (string alarm in alarms)
         {
@@ -106,9 +104,8 @@ internal static class DataFindings
 
         if (Fullest(facts) is var (size, quota, inUse) && size >= QuotaWarningRatio * quota && !alarms.Contains("NOSPACE"))
         {
-            Proposal defragment = commands.OnCluster("Defragment the databases.", "Optimize-EtcdDatabase", ClusterOperation.Operate)
+            Proposal defragment = commands.Defragment("Defragment the databases.", isOffline: false)
                 .With("MinimumFreePercent", "0").With("MinimumFree", "0");
-            defragment = defragment with { Request = defragment.Request! with { WorksOnReadOnlyCluster = true } };
             yield return advice.Finding(
                 DatabaseNearQuota, Warning, null, $"a database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota",
                 advice.FirstAllowed(defragment.When(inUse < QuotaWarningRatio * quota)).DefaultIfEmpty(raiseQuota));

@@ -22,9 +22,8 @@ internal static class ErrorProposals
             => _ => Proposals.ReplaceCa(member).If(EtcdActionCondition.DataIsUnwanted, "If no cluster uses the host's CA"),
         (KubeletStopped, EtcdMember member) => _ => Proposals.StartKubelet(member),
         (ManifestNotEditable, EtcdMember member) => commands => commands.InstallManifest(member),
-        (DefragmentationTooSlow or DefragmentationFailed, _) => commands => commands
-            .OnCluster("Stop each member while it is defragmented.", "Optimize-EtcdDatabase", ClusterOperation.Operate)
-            .With("Offline", true),
+        (DefragmentationTooSlow or DefragmentationFailed, _)
+            => commands => commands.Defragment("Stop each member while it is defragmented.", isOffline: true),
         (MinorVersionChange or UpgradeSkipsVersion, _) => commands => commands.UpgradeToTopology(),
         (ScheduledBackupNotFound, EtcdTopology { BackupSchedule: null }) => commands => commands.ScheduleBackups("Schedule backups."),
         (RestoreApiServerRestartFailed, _)

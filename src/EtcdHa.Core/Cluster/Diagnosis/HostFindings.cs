@@ -108,7 +108,7 @@ internal static class HostFindings
         EtcdCommandLine? settings = host.Etcd.Settings;
         foreach ((string flag, bool value, string consequence) in DangerousFlags.Where(d => settings?.Switch(d.Flag) == d.Value))
         {
-            Proposal edit = advice.Commands.Apply($"Remove {flag} from the topology.");
+            Proposal edit = advice.Commands.Apply($"Remove {flag} from {advice.Commands.Settings}.");
             yield return advice.Finding(
                 DangerousSetting, Warning, member.Name, $"etcd runs with --{flag}={(value ? "true" : "false")}, so {consequence}",
                 member.ExtraValue(facts.Topology, flag) is null ? Reinstall() : edit);

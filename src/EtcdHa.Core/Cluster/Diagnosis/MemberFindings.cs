@@ -201,6 +201,12 @@ internal static class MemberFindings
             return WithoutLock(facts, member);
         }
 
+        // Only the other tool can set up a new host, and kubeadm refuses to while the cluster has a dead member.
+        if (address is not null && facts.Topology.ManagedBy != EtcdManager.EtcdHa)
+        {
+            return [advice.Commands.Remove(member) with { Description = $"Remove {member} from the cluster, so that a new host can join." }];
+        }
+
         if (advice.OwnRefusal(repair) is { Id: EtcdError.HostCaMismatch })
         {
             return [.. advice.FirstAllowed(Proposals.ReplaceCa(member), Proposals.Clear(member))];
@@ -227,7 +233,7 @@ internal static class MemberFindings
             advice.Commands.Remove(member) with
             {
                 Description = $"Remove {member} from the cluster, because etcd cannot replace a member while another voter is down. "
-                    + "When the other members are healthy, add it again with Add-EtcdMember.",
+                    + "When the other members are healthy, add it again.",
             },
         ];
     }

@@ -66,7 +66,7 @@ internal static class NotCheckedFindings
 
     private static IEnumerable<string> Skipped(ClusterFacts facts)
     {
-        bool isReadOnly = facts.Topology.ManagedBy != EtcdManager.EtcdHa;
+        bool isManaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa;
         if (facts.AreHostsSkipped)
         {
             yield return $"{HostChecks}, because -SkipHostCheck was specified";
@@ -91,7 +91,7 @@ internal static class NotCheckedFindings
         if (facts.Topology.ControlPlaneHosts().Count == 0)
         {
             yield return "the API servers' client certificate was not checked, because the topology lists no control plane hosts. Add them "
-                + (isReadOnly ? "to controlPlane in the topology file" : "with Copy-EtcdClientFiles");
+                + (isManaged ? "with Copy-EtcdClientFiles" : "to controlPlane in the topology file");
         }
         else if (facts.ControlPlane.Count == 0)
         {
@@ -102,7 +102,7 @@ internal static class NotCheckedFindings
         {
             yield return facts.Topology.BackupSchedule is null
                 ? "the age of the newest backup was not checked, because there is no backup schedule. "
-                    + (isReadOnly ? "Specify -BackupPath" : "Schedule backups, or specify -BackupPath")
+                    + "Schedule backups, or specify -BackupPath"
                 : "the age of the newest backup was not checked, because the hosts were not inspected";
         }
     }

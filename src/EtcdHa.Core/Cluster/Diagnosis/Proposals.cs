@@ -18,6 +18,9 @@ internal sealed class Proposals(ClusterFacts facts)
 
     private EtcdTopology Topology => facts.Topology;
 
+    /// <summary>Where the operator edits etcd's flags.</summary>
+    public string Settings => Topology.ManagedBy == EtcdManager.EtcdHa ? "the topology" : "etcd's settings";
+
     private bool HasCa => facts.Staged.Ca is not null;
 
     public static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
@@ -66,9 +69,15 @@ internal sealed class Proposals(ClusterFacts facts)
     /// <summary>Returns the command that updates the API servers. It changes no member's host.</summary>
     public Proposal UpdateApiServers() => new("Point the API servers and kubeadm's configuration at the members.", UpdateClientsCmdlet)
     {
-        Request = new(ConfigureClients, Topology.Members),
-        Helps = Topology.ControlPlaneHosts().Count > 0,
+        Request = new(ConfigureClients, []),
+        Helps = Topology.ControlPlaneHosts().Count > 0 && Topology.ManagedBy != EtcdManager.Kubeadm,
     };
+
+    public Proposal Defragment(string description, bool isOffline)
+    {
+        Proposal defragment = new(description, "Optimize-EtcdDatabase") { Request = new DefragmentRequest(Topology.Members, isOffline) };
+        return isOffline ? defragment.With("Offline", true) : defragment;
+    }
 
     public Proposal ScheduleBackups(string description)
         => OnCluster(description, "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups);
@@ -135,7 +144,7 @@ internal sealed class Proposals(ClusterFacts facts)
         bool isConfirmed = facts.Quorum.HasQuorum == false && !facts.AreAllAwaitingFirstQuorum;
         bool isNoneServing = facts.OwnHosts.All(h => h.Etcd.Own.Count == 0 || h.IsAwaitingFirstQuorum
             || facts.View.Find(h.Member) is not { ServingState: EtcdServingState.Unknown });
-        UninstallRequest request = new(members, EndsCluster: false) { MayLoseQuorum = !isConfirmed };
+        UninstallRequest request = new(members, EndsCluster: false) { MayLoseQuorum = !isConfirmed, OnlyMovesData = true };
         Proposal uninstall = OnMembers($"Move the data of {Names(members)} aside, so that a restore is allowed.", UninstallCmdlet, request)
             .When(facts.RespondingClusterId is null && (isConfirmed || isNoneServing)) with
         {
@@ -194,7 +203,12 @@ internal sealed class Proposals(ClusterFacts facts)
         Proposal restore = new(description, RestoreCmdlet)
         {
             Arguments = [(parameter, source), ("ClusterName", Topology.ToString())],
-            Request = new RestoreDataRequest([.. Topology.Members.Except(lost)]) { RollsBack = rollsBack },
+            Request = new RestoreDataRequest([.. Topology.Members.Except(lost)])
+            {
+                RollsBack = rollsBack,
+                Survivor = parameter == RestoreAdvice.FromMember ? source as string ?? "the chosen member" : null,
+                SnapshotPath = parameter == RestoreAdvice.SnapshotPath ? source as string : null,
+            },
         };
         restore = rollsBack ? restore.With("Rollback", true) : restore;
         return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
@@ -210,7 +224,7 @@ internal sealed class Proposals(ClusterFacts facts)
             (RestoreAdvice.FromMember, survivor.Name), ("SingleMember", true), ("ClusterName", Topology.ToString()),
             ("LostMember", Topology.Members.Where(m => !facts.CanChange(m)).Select(m => m.Name).ToArray()),
         ],
-        Request = new RestoreDataRequest([.. Topology.Members.Where(facts.CanChange)]) { OnlyMember = survivor.Name },
+        Request = new RestoreDataRequest([.. Topology.Members.Where(facts.CanChange)]) { OnlyMember = survivor.Name, Survivor = survivor.Name },
     };
 
     /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>
@@ -220,7 +234,7 @@ internal sealed class Proposals(ClusterFacts facts)
         Proposal accept = new("Keep the current data, and give the cluster a new UID.", "Clear-EtcdAlarm")
         {
             Arguments = [("AcceptDataLoss", Topology.ToString())],
-            Request = new AcceptDataLossRequest(Topology.Members, backups) { WorksOnReadOnlyCluster = true },
+            Request = new AcceptDataLossRequest(Topology.Members, backups),
             DataLoss = "the data from before the loss; its backups are kept, but count as those of another cluster",
         };
         return facts.BackupFolder is { } folder ? accept.With("BackupPath", folder) : accept;

@@ -17,17 +17,15 @@ internal static class RestoreAdvice
         ClusterFacts facts = advice.Facts;
         EtcdMember[] unreachable = [.. facts.Unreachable];
         IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first ? [first, .. OfLastSurvivor(advice)] : Restores(advice);
+        if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
+        {
+            // New hosts would take the cluster away from its manager, so that option comes last.
+            proposals = proposals.OrderBy(p => p.Request is null);
+        }
+
         return unreachable.Length == 0 ? proposals : proposals.Select(p => p.If(
             EtcdActionCondition.HostIsGone,
             $"If {Proposals.HostsOf(unreachable)} {(unreachable.Length == 1 ? "is" : "are")} gone permanently"));
-    }
-
-    /// <summary>Returns how to restore a cluster that another tool manages.</summary>
-    public static IEnumerable<Proposal> ByHand(Advice advice)
-    {
-        string backup = Sources(advice).FirstOrDefault(source => source.Restore.Members.Count == 0)?.Copy.Source ?? "the best backup";
-        yield return Proposals.Manual(
-            $"Stop all members, and restore {backup} on each with 'etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted'.");
     }
 
     /// <summary>Returns the hosts whose data can be the source of a restore.</summary>
@@ -39,11 +37,21 @@ internal static class RestoreAdvice
         if (!advice.Facts.CanLock)
         {
             EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
+            if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
+            {
+                return OnNewHosts(advice);
+            }
+
             Proposal replace = Proposals.Manual(
                 $"Set up new hosts for {Proposals.Names(lost)}, and put their addresses in the topology. A restore needs a host for more "
                 + "than half of the members. Then run Get-EtcdRecoveryOption.", lost);
             return LocalStateFindings.Unconfirmed(facts) is null ? replace
                 : replace.If(EtcdActionCondition.ProblemPersists, "If the hosts run another cluster, and this one is gone");
+        }
+
+        if (facts.Topology.ManagedBy == EtcdManager.Systemd)
+        {
+            return null;
         }
 
         // A restore needs a running kubelet, but that would start the member.
@@ -53,6 +61,13 @@ internal static class RestoreAdvice
             return Proposals.Manual(
                 $"On {survivor.Member}, run 'mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath} && systemctl start kubelet', "
                 + "so that the kubelet runs without etcd. Then run Get-EtcdCluster again.", survivor.Member);
+        }
+
+        EtcdMember[] idle = [.. facts.OwnHosts.Where(h => !h.Etcd.IsKubeletRunning).Select(h => h.Member)];
+        if (facts.Topology.ManagedBy == EtcdManager.Kubeadm && idle.Length > 0)
+        {
+            return Proposals.Manual(
+                ShellSteps.Step($"A restore needs the kubelet. On {Proposals.Names(idle)}, run:", "systemctl start kubelet"), idle);
         }
 
         if (facts.Staged.Ca is null)
@@ -78,6 +93,10 @@ internal static class RestoreAdvice
             ? advice.Commands.Refresh()
             : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
     }
+
+    private static Proposal OnNewHosts(Advice advice) => Proposals.Manual(
+        "Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for each of "
+            + $"{Proposals.Names(advice.Facts.Topology.Members)}. See about_EtcdHa_DisasterRecovery.");
 
     // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
     private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)

@@ -5,8 +5,10 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Maps findings to the help topics that contain their runbooks (docs/runbooks).</summary>
 internal static class Runbooks
 {
-    public static string For(EtcdFindingId id) => "about_EtcdHa_" + id switch
+    public static string For(EtcdFindingId id, EtcdTopology topology) => "about_EtcdHa_" + id switch
     {
+        QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or ClusterDataLost or MemberUnreachable or MemberDataLost
+            when topology.ManagedBy == EtcdManager.Kubeadm => "RescueStackedCluster",
         NotInstalled or NeverStarted or BootstrapEnabled => "Install",
         LocalStateStale => "TakeOverCluster",
         QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",

@@ -14,6 +14,17 @@ internal static class UnfinishedFindings
         ClusterFacts facts = advice.Facts;
         if (!UnfinishedRule.IsRestoring(facts))
         {
+            EtcdMember[] stopped = [.. facts.Members.Where(h => h.IsControlPlaneStopped).Select(h => h.Member)];
+            if (stopped.Length > 0 && facts.HasQuorum && !facts.NeedsRollback)
+            {
+                string start = ShellSteps.Step(
+                    $"On {Proposals.Names(stopped)}, start the control plane:",
+                    $"sh -c 'mv {StoppedControlPlane.Folder}/*.yaml {EtcdTopology.DefaultManifestDirectory}/'");
+                yield return advice.Finding(
+                    RestoreUnfinished, Critical, null, $"an interrupted restore has left the API server stopped on {Proposals.Names(stopped)}",
+                    Proposals.Manual(start, stopped));
+            }
+
             if (UnfinishedRule.WithFinishedRestore(facts) is { Count: > 0 } hosts)
             {
                 yield return advice.Finding(
@@ -87,7 +98,7 @@ internal static class UnfinishedFindings
             Proposal move = new($"{description}.", "Move-EtcdCluster")
             {
                 Arguments = [("NewMember", recorded.NewMembers.ToArray())],
-                Request = new(ClusterOperation.Migrate, old) { WorksOnReadOnlyCluster = true },
+                Request = new(ClusterOperation.Migrate, old),
             };
             move = option is null ? move : move.With(option, true);
             return recorded.HasMoreSettings

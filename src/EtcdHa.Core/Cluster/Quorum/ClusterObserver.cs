@@ -227,7 +227,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
 
         if (host is { Own.Count: 0 })
         {
-            string cmdlet = topology.ManagedBy == EtcdManager.EtcdHa ? "Stop-EtcdMember" : "Move-EtcdCluster";
+            string cmdlet = topology.ManagedBy == EtcdManager.EtcdHa ? "Stop-EtcdMember" : "Stop-EtcdMember or Move-EtcdCluster";
             return (EtcdServingState.NotServing, host.Stopped is null ? "etcd is not running on the host" : $"stopped by {cmdlet}");
         }
 

@@ -35,7 +35,7 @@ internal static class MemberRestart
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
         var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "requested");
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
-        string stop = MoveAsideScript.Stop(manifest.Path, before.Own, topology.DataDirectory, StopTimeout, isForGood: false);
+        string stop = MoveAsideScript.Stop(manifest.Path, before, topology.DataDirectory, StopTimeout, isForGood: false);
         string script = stop + "back\n";
         TimeSpan longer = TimeSpan.Zero;
         if (tools is not null)
@@ -93,7 +93,7 @@ internal static class MemberRestart
     {
         // Keep the manifest at the path of a stopped member, so that Start-EtcdMember works if this script is interrupted.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
-            permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
+            permit.Change.Path, permit.Before, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
         string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, permit.Member));
         RemoteOutput output = await RunStopScriptAsync(

@@ -18,10 +18,6 @@ internal static class NextStartRule
             ?? Mismatch(hostName, topology, member, OtherDirectory(topology, host))
             ?? ForceNewCluster(hostName, topology, member, host);
 
-    /// <summary>Like <see cref="Refusal"/>, for a member that kubeadm or systemd manages. Its host may be a Kubernetes node.</summary>
-    public static EtcdHostException? WithOtherManager(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
-        => Refusal(hostName, topology, member, host with { Kubeconfig = null });
-
     /// <summary>Checks a host before its manifest or data is replaced.</summary>
     public static EtcdHostException? WithNewManifest(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataUnavailable(hostName, topology, member, host);
@@ -70,9 +66,6 @@ internal static class NextStartRule
         return host.ForcesNewCluster ? new(EtcdError.ForceNewClusterSet, hostName, member.Name, manifest) { Subject = member } : null;
     }
 
-    public static EtcdHostException? KubernetesKubelet(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
-        => KubernetesNode.Refusal(hostName, member, host.Kubeconfig);
-
     /// <summary>Skips the members whose host was not inspected. The errors use the member's name as the host name.</summary>
     public static IEnumerable<EtcdHostException> Refusals(ClusterView view, IEnumerable<EtcdMember> members, Check check)
         => members.Select(m => view.Hosts.TryGetValue(m.Name, out HostEtcd? host) ? check(m.Name, view.Quorum.Topology, m, host) : null)
@@ -111,6 +104,10 @@ internal static class NextStartRule
         bool hasVariable = next.Contains('$', StringComparison.Ordinal);
         return isSame || hasVariable ? null : next;
     }
+
+    // The host of a member that kubeadm or systemd manages may be a Kubernetes node, because EtcdHa never configures its kubelet.
+    private static EtcdHostException? KubernetesKubelet(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
+        => topology.ManagedBy == EtcdManager.EtcdHa ? KubernetesNode.Refusal(hostName, member, host.Kubeconfig) : null;
 
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null

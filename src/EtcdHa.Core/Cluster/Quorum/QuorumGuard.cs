@@ -263,11 +263,11 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>Starts a stopped member that another tool manages, and waits until it is healthy.</summary>
-    /// <exception cref="EtcdHostException">The errors of <see cref="NextStartRule.WithOtherManager"/>; nothing was changed.</exception>
+    /// <exception cref="EtcdHostException">The errors of <see cref="NextStartRule.Refusal"/>; nothing was changed.</exception>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public async Task StartAsync(EtcdMember member, IMemberService service, CancellationToken cancellationToken)
     {
-        await RequireAsync([member], NextStartRule.WithOtherManager, cancellationToken);
+        await RequireAsync([member], NextStartRule.Refusal, cancellationToken);
         ClusterView before = await _observer.ObserveAsync([], cancellationToken);
         long start = clock.GetTimestamp();
         await service.StartAsync(cancellationToken);

@@ -73,7 +73,7 @@ internal static class QuorumRule
         }
 
         var stop = new Disruption(EtcdQuorumAction.Stop, member) { NeedsKubelet = host.Manifest is not null };
-        return NextStartRule.WithOtherManager(member.Name, view.Quorum.Topology, member, host) is null
+        return NextStartRule.Refusal(member.Name, view.Quorum.Topology, member, host) is null
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
             && Decide(stop, view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
     }
@@ -203,7 +203,8 @@ internal static class QuorumRule
                 continue;
             }
 
-            if (disruption.NeedsKubelet && !host.IsKubeletRunning)
+            bool isService = view.Quorum.Topology.ManagedBy == EtcdManager.Systemd && host.Manifest is null;
+            if (disruption.NeedsKubelet && !host.IsKubeletRunning && !isService)
             {
                 return Wait(
                     KubeletDown, $"{member.Name}: the kubelet is not running, so etcd's static pod cannot be stopped or started",

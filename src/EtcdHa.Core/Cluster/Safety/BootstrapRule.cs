@@ -61,7 +61,8 @@ internal static class BootstrapRule
     // smaller than the current quorum.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
-        if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)
+        // kubeadm init leaves out the flag, and etcd's default is "new".
+        if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] == InitialClusterState.Existing)
         {
             return false;
         }

@@ -28,8 +28,14 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     /// <summary>The changes that the operator makes to the topology's backup schedule. Only for scheduling backups.</summary>
     public BackupScheduleEdit ScheduleEdit { get; init; } = new();
 
-    /// <summary>Whether the command may run on a read-only cluster.</summary>
-    public bool WorksOnReadOnlyCluster { get; init; }
+    /// <summary>What the command touches. It decides whether the command may run on a cluster that another tool manages.</summary>
+    public virtual ChangeScope Scope => Operation switch
+    {
+        ClusterOperation.Auxiliary or ClusterOperation.Operate or ClusterOperation.ScheduleBackups or ClusterOperation.RemoveMember
+            or ClusterOperation.Migrate => ChangeScope.Api,
+        ClusterOperation.Stop or ClusterOperation.RepairMember or ClusterOperation.Restore => ChangeScope.Pod,
+        _ => ChangeScope.Installation,
+    };
 
     /// <summary>Whether the command can give the cluster a new host or a new cluster ID.</summary>
     public bool InstallsMembers => Operation is ClusterOperation.Install or ClusterOperation.AddMember or ClusterOperation.RepairMember
@@ -72,6 +78,11 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     };
 
     public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
+
+    /// <summary>Returns an error if a stacked member's kubelet is not running. EtcdHa does not start the kubelet of a Kubernetes node.</summary>
+    protected static EtcdHostException? KubeletRefusal(ClusterFacts facts, IEnumerable<EtcdMember> members) => facts.HostRefusal(
+        facts.Topology.ManagedBy == EtcdManager.Kubeadm ? members : [],
+        (hostName, _, member, host) => host.IsKubeletRunning ? null : new(EtcdError.NodeKubeletStopped, hostName) { Subject = member });
 
     /// <summary>Returns an error if the quorum rule denies a disruption, however long the command waits.</summary>
     protected EtcdHaException? QuorumRefusal(ClusterFacts facts, Disruption disruption)

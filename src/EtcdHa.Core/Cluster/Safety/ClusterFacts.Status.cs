@@ -104,7 +104,7 @@ internal sealed partial record ClusterFacts
         : OwnHosts.SelectMany(h => h.Operations).OfType<MigrationRecord>().FirstOrDefault();
 
     /// <summary>
-    /// Whether the cluster is read-only, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration leaves the
+    /// Whether another tool manages the cluster, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration leaves the
     /// old hosts, so the cluster may be healthy on hosts that the topology does not list.
     /// </summary>
     public bool HasLeftOldMembers => Topology.ManagedBy != EtcdManager.EtcdHa && OwnHosts.Any() && IsEtcdAbsent;

@@ -41,6 +41,6 @@ internal enum ClusterOperation
 
     Restore,
 
-    /// <summary>Moves a read-only cluster to new hosts. The procedure checks etcd's member list itself.</summary>
+    /// <summary>Moves a cluster that another tool manages to new hosts. The procedure checks etcd's member list itself.</summary>
     Migrate,
 }

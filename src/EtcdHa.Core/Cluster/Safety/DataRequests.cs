@@ -9,8 +9,22 @@ internal sealed record RestoreDataRequest(IReadOnlyList<EtcdMember> Targets) : C
     /// <summary>The name of the member that is restored as a cluster of one; null if all members are restored.</summary>
     public string? OnlyMember { get; init; }
 
+    /// <summary>The name of the member whose data is restored; null for a snapshot.</summary>
+    public string? Survivor { get; init; }
+
+    /// <summary>Null for a survivor, or if the operator has yet to choose the snapshot.</summary>
+    public string? SnapshotPath { get; init; }
+
+    /// <summary>Whether a member gets a new host.</summary>
+    public bool ChangesHosts { get; init; }
+
+    public override ChangeScope Scope => ChangesHosts ? ChangeScope.Installation : ChangeScope.Pod;
+
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
-        => facts.HostRefusal(facts.Topology.Members.Where(m => m.Name == (OnlyMember ?? m.Name)), NextStartRule.WithNewManifest);
+    {
+        EtcdMember[] restored = [.. facts.Topology.Members.Where(m => m.Name == (OnlyMember ?? m.Name))];
+        return facts.HostRefusal(restored, NextStartRule.WithNewManifest) ?? KubeletRefusal(facts, restored);
+    }
 
     public override bool IsReady(ClusterFacts facts)
     {

@@ -51,7 +51,7 @@ internal sealed partial record InspectedHost(
     /// <summary>The digest of the manifest's image, and the tool that reported it; null if unknown.</summary>
     public (string Digest, string Tool)? ImageDigest { get; init; }
 
-    /// <summary>The member's files, compared with the topology and the staging folder. Empty for a read-only cluster.</summary>
+    /// <summary>The member's files, compared with the topology and the staging folder. Empty if another tool manages the member.</summary>
     public IReadOnlyList<EtcdFileCheck> FileChecks { get; init; } = [];
 
     /// <summary>The image in the member's manifest; null if the host has no readable manifest.</summary>
@@ -65,6 +65,9 @@ internal sealed partial record InspectedHost(
 
     /// <summary>Whether etcd's log shows that etcd panics on the data.</summary>
     public bool LogsDamage { get; init; }
+
+    /// <summary>Whether a restore has stopped the Kubernetes components of a stacked member's node.</summary>
+    public bool IsControlPlaneStopped { get; init; }
 
     /// <summary>The certificate and key files that the manifest refers to; empty if the host has no manifest.</summary>
     public IReadOnlyList<EtcdCertificateStatus> CertificateFiles { get; init; } = [];
@@ -145,7 +148,7 @@ internal sealed partial record InspectedHost(
             Needs =
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
-                free, holder, timer, kubelet, files, restoreBytes, damage,
+                free, holder, timer, kubelet, files, restoreBytes, damage, StoppedControlPlane.Query,
             ],
         };
 
@@ -166,6 +169,7 @@ internal sealed partial record InspectedHost(
                 Files = answer.Of(files) ?? [],
                 RestoreBytes = answer.Of(restoreBytes),
                 LogsDamage = answer.Of(damage),
+                IsControlPlaneStopped = answer.Of(StoppedControlPlane.Query),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),
                 KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null

@@ -5,6 +5,8 @@ namespace EtcdHa.Core.Cluster.Safety;
 
 internal sealed record StartRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Operate, Targets)
 {
+    public override ChangeScope Scope => ChangeScope.Pod;
+
     // The command starts the members that it can, and reports each of the others.
     public override bool IsReady(ClusterFacts facts)
         => facts.CanLock && Targets.All(facts.CanChange) && facts.HostRefusal(Targets, NextStartRule.Refusal) is null;
@@ -12,6 +14,8 @@ internal sealed record StartRequest(IReadOnlyList<EtcdMember> Targets) : ChangeR
 
 internal sealed record RestartRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Operate, Targets)
 {
+    public override ChangeScope Scope => ChangeScope.Pod;
+
     public override FactParts Needs => FactParts.Quorum;
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts) => Targets
@@ -20,6 +24,13 @@ internal sealed record RestartRequest(IReadOnlyList<EtcdMember> Targets) : Chang
 
     public override bool IsReady(ClusterFacts facts)
         => new StartRequest(Targets).IsReady(facts) && Targets.All(member => facts.Allows(new(EtcdQuorumAction.Restart, member)));
+}
+
+/// <param name="IsOffline">Whether each member is stopped while it is defragmented.</param>
+internal sealed record DefragmentRequest(IReadOnlyList<EtcdMember> Targets, bool IsOffline)
+    : ChangeRequest(ClusterOperation.Operate, Targets)
+{
+    public override ChangeScope Scope => IsOffline ? ChangeScope.Pod : ChangeScope.Api;
 }
 
 internal sealed record StopRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Stop, Targets)
@@ -36,6 +47,11 @@ internal sealed record StopRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRe
 internal sealed record UninstallRequest(IReadOnlyList<EtcdMember> Targets, bool EndsCluster)
     : ChangeRequest(EndsCluster ? ClusterOperation.UninstallCluster : ClusterOperation.Stop, Targets)
 {
+    /// <summary>Whether the advice only needs the data out of the way. Another tool's members then stay installed.</summary>
+    public bool OnlyMovesData { get; init; }
+
+    public override ChangeScope Scope => ChangeScope.Installation;
+
     public override FactParts Needs => FactParts.Quorum;
 
     /// <summary>Describes what happens to the quorum when members stop.</summary>

@@ -103,7 +103,13 @@ internal sealed record RemoveMemberRequest(EtcdMember Member) : MembershipReques
             return new EtcdClusterException(EtcdError.LastMemberNotRemovable, Member.Name) { Subject = Member };
         }
 
-        if (facts.Topology.HoldsCaKey(Member) && !facts.Staged.HasCaKey)
+        bool isManaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa;
+        if (!isManaged && facts.IsHealthy(Member))
+        {
+            return ManagerRule.OfHealthyMember(facts, Member);
+        }
+
+        if (isManaged && facts.Topology.HoldsCaKey(Member) && !facts.Staged.HasCaKey)
         {
             return new EtcdCertificateException(EtcdError.CaKeyOnlyOnMember, Member.Name, facts.Staged.CaKeyPath) { Subject = Member };
         }
@@ -144,7 +150,8 @@ internal sealed record RemoveUnknownMemberRequest(IReadOnlyList<EtcdMember> Targ
             return new EtcdClusterException(EtcdError.MemberIdInTopology, Id, own) { Subject = own };
         }
 
-        return QuorumRefusal(facts, Removal);
+        bool isInService = facts.Topology.ManagedBy != EtcdManager.EtcdHa && other.ServingState == EtcdServingState.Serving;
+        return isInService ? Mismatch(facts, $"the healthy member {other.Name} is not in the topology") : QuorumRefusal(facts, Removal);
     }
 
     public override bool IsReady(ClusterFacts facts) => facts.CanLock && facts.Allows(Removal);
@@ -156,6 +163,8 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
 {
     /// <summary>Whether the member gets a new host. The advice sets this without knowing the address.</summary>
     public bool ChangesHost { get; init; } = Member.Address != Repaired.Address;
+
+    public override ChangeScope Scope => ChangesHost ? ChangeScope.Installation : ChangeScope.Pod;
 
     public override FactParts Needs => FactParts.Quorum | FactParts.Comparison;
 
@@ -214,6 +223,7 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
 
         return facts.HostRefusal(facts.Topology.Members.Where(m => !ChangesHost || m != Member), NextStartRule.ForceNewCluster)
             ?? (ChangesHost ? null : facts.HostRefusal([Member], NextStartRule.WithNewManifest) ?? CaRefusal(facts))
+            ?? KubeletRefusal(facts, [Member])
             ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: true)
             ?? (old is null ? null : facts.HostRefusal([Member], NextStartRule.ForRemoval) ?? QuorumRefusal(facts, Removal));
     }

@@ -14,7 +14,8 @@ internal static class SafetyRules
     /// an interrupted restore can make a host look foreign, so it is detected first.
     /// </summary>
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
-        => (request.WorksOnReadOnlyCluster ? null : ReadOnlyRule.Refusal(facts.Topology))
+        => ManagerRule.Refusal(facts, request)
+            ?? UnfinishedRule.OfMigration(facts, request)
             ?? UnfinishedRule.OfRestore(facts, request)
             ?? FreshnessRule.OfClusterId(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)

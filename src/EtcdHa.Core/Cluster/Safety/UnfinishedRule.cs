@@ -61,6 +61,17 @@ internal static class UnfinishedRule
             ? new EtcdClusterException(EtcdError.RestoreUnfinished, facts.Topology)
             : null;
 
+    /// <summary>The topology lists only some of the members during a migration, so no other command may stop or replace one.</summary>
+    public static EtcdHaException? OfMigration(ClusterFacts facts, ChangeRequest request)
+    {
+        bool isHarmless = request is { Scope: ChangeScope.Api, Operation: Migrate or Auxiliary or Operate };
+        return isHarmless || facts.Migration is not { } recorded ? null
+            : new EtcdClusterException(EtcdError.OperationUnfinished, facts.Topology, $"migration ({recorded})", "")
+            {
+                Subject = facts.Topology,
+            };
+    }
+
     public static EtcdHaException? OfOthers(ClusterFacts facts, ChangeRequest request)
         => request.Operation is Auxiliary or Operate or Stop or UninstallCluster or ConfigureKubelet ? null
             : OfCaRotation(facts, request) ?? OfUpgrade(facts, request) ?? OfMemberChange(facts, request.Operation);

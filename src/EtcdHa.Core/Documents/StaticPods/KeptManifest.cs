@@ -38,7 +38,8 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
         EtcdPod desired = EtcdPod.Parse(EtcdManifest.Write(topology, member))!;
         JsonObject pod = EtcdPod.JsonOf(Text);
         var flags = new PodFlags(EtcdPod.ContainerOf(pod));
-        if (!TrySetVersion(pod, found, desired, topology, member) || (Change == ManifestChange.Identity && !flags.IsEditable))
+        bool hasVersion = topology.ManagedBy == EtcdManager.Kubeadm || TrySetVersion(pod, found, desired, topology, member);
+        if (!hasVersion || (Change == ManifestChange.Identity && !flags.IsEditable))
         {
             return null;
         }

@@ -45,7 +45,9 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         EtcdProcess own = etcd.All.FirstOrDefault(p => p.HoldsData)
             ?? throw NotBooted("the snapshot test uses the binaries of the member's etcd process, but etcd is not running on the host");
         string image = ManifestDifference.ImageOf(etcd.Manifest ?? "") ?? EtcdImage.For(topology);
-        EtcdTools tools = await EtcdTools.FindAsync(session, member, image, "snapshot restore", cancellationToken);
+        EtcdTools tools = topology.ManagedBy == EtcdManager.Systemd && etcd.Manifest is null
+            ? await EtcdTools.FindOnHostAsync(session, member, "snapshot restore", cancellationToken)
+            : await EtcdTools.FindAsync(session, member, image, "snapshot restore", cancellationToken);
         try
         {
             RemoteOutput begun = await session.RunAsync(

@@ -27,7 +27,7 @@ peers=http://127.0.0.1:0
 set -- --name=boot --data-dir=data --initial-cluster="boot=$peers" --initial-cluster-token=boot \
     --initial-advertise-peer-urls="$peers"
 run "$tool" snapshot restore snapshot.db "$@" ${skip_hash_check:+--skip-hash-check} >&2
-serve "$timeout" /work/server "$@" --listen-peer-urls="$peers" --quota-backend-bytes=-1 \
+serve "$timeout" "$work/server" "$@" --listen-peer-urls="$peers" --quota-backend-bytes=-1 \
     --heartbeat-interval=10 --election-timeout=100 \
     --listen-client-urls="$clients" --advertise-client-urls="$clients" >log 2>&1 &
 pid=$!
@@ -42,5 +42,5 @@ done
 keys=$(client --command-timeout=10m get '' --from-key --limit=1 --keys-only -w fields)
 hash=$(client --command-timeout=10m endpoint hashkv -w json)
 client --command-timeout=10m put etcdha/boot written >/dev/null
-printf 'version|%s\nhash|%s\n' "$(run /work/server --version | sed -n 's/^etcd Version: //p')" "$hash"
+printf 'version|%s\nhash|%s\n' "$(run "$work/server" --version | sed -n 's/^etcd Version: //p')" "$hash"
 printf '%s\n' "$keys" | sed -n 's/^"Count" : /keys|/p'

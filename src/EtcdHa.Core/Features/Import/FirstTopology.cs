@@ -72,9 +72,9 @@ internal static partial class FirstTopology
 
         if (Array.Find(found, host => host.ManagedBy != EtcdManager.EtcdHa) is { } other)
         {
-            yield return $"The cluster is imported read-only, because {ReadOnlyRule.ManagerOf(topology)} manages etcd on {other.HostName} "
-                + $"({other.Evidence}). You can check the status and the certificates, take backups, compare the data "
-                + "and defragment online.";
+            yield return $"{ManagerRule.ManagerOf(topology)} manages etcd on {other.HostName} ({other.Evidence}). EtcdHa leaves the "
+                + (topology.ManagedBy == EtcdManager.Kubeadm ? "flags" : "service, the flags")
+                + ", the certificates and the version to it. Get-EtcdCluster shows the state of the cluster and the next steps.";
         }
 
         if (topology.Unmanaged != EtcdUnmanagedFiles.None)

@@ -27,7 +27,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
-    // Detects the two kinds of etcd that are imported read-only: one that runs as its own systemd unit, and the stacked etcd of a control
+    // Detects the two kinds of etcd that another tool manages: one that runs as its own systemd unit, and the stacked etcd of a control
     // plane node. An etcd counts as stacked if the host's API server connects to it through a loopback address.
     private const string Script = """
         for process in /proc/[0-9]*; do

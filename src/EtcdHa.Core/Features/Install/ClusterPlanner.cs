@@ -39,8 +39,6 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <summary>Hosts that have just been inspected. Only for a plan that is only shown, or made again under the locks.</summary>
     public IReadOnlyList<InspectedHost> Inspected { get; init; } = [];
 
-    private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.All : [Only];
-
     /// <summary>Inspects the staging folder, the hosts and the running cluster, creates a plan, and reports its warnings.</summary>
     /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or expired. No host was
     /// contacted.</exception>
@@ -55,8 +53,9 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = InspectStaging(request, now);
+        IReadOnlyList<HostComponent> components = Only is null ? HostComponent.Of(request) : [Only];
         IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(
-            request, (session, target, token) => HostComponent.ObserveAsync(session, target, Components, AnswerOf(session), token),
+            request, (session, target, token) => HostComponent.ObserveAsync(session, target, components, AnswerOf(session), token),
             cancellationToken);
         long observedAt = context.Clock.GetTimestamp();
         if (Only is null && CaKeyPlacement.MayChoose(request.Topology))
@@ -74,7 +73,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         {
             try
             {
-                changes.Add(facts, Decide(facts, staged.Members.GetValueOrDefault(facts.Member.Name), warnings));
+                changes.Add(facts, Decide(facts, components, staged.Members.GetValueOrDefault(facts.Member.Name), warnings));
             }
             catch (EtcdHaException e)
             {
@@ -131,11 +130,12 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
     private HostAnswer? AnswerOf(HostSession session) => Inspected.FirstOrDefault(host => host.HostName == session.HostName)?.Answer;
 
-    private StagedPlan InspectStaging(PlanRequest request, DateTimeOffset now) => Only is null
+    private StagedPlan InspectStaging(PlanRequest request, DateTimeOffset now) => Only is null && !request.IsStacked
         ? StagedPlan.Inspect(request.Topology, request.Members, request.StagingPath, now, request.Keys)
         : StagedPlan.Read(request.Topology, Only is FilesComponent ? request.Members : [], request.StagingPath);
 
-    private MemberChanges Decide(MemberFacts facts, StagedMemberPlan? staged, List<string> warnings)
+    private static MemberChanges Decide(
+        MemberFacts facts, IReadOnlyList<HostComponent> components, StagedMemberPlan? staged, List<string> warnings)
     {
         var notes = new PlanNotes(new EtcdPlanHost
         {
@@ -147,7 +147,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         // Several components need the same folders, such as /etc/kubernetes, and the plan must create each only once.
         (EtcdComponent, StepChange)[] changes =
         [
-            .. Components.SelectMany(component => component.Decide(facts, staged, notes).Select(c => (component.Kind, Change: c)))
+            .. components.SelectMany(component => component.Decide(facts, staged, notes).Select(c => (component.Kind, Change: c)))
                 .DistinctBy(c => c.Change.Path),
         ];
         warnings.AddRange(notes.Warnings);

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Install;
@@ -10,6 +11,8 @@ internal abstract class HostComponent
     public static IReadOnlyList<HostComponent> All { get; } =
         [new KubeletComponent(), new FilesComponent(), new BackupTimerComponent(), new StaticPodComponent()];
 
+    private static IReadOnlyList<HostComponent> Stacked { get; } = [new StaticPodComponent { SkipsFileCheck = true }];
+
     public abstract EtcdComponent Kind { get; }
 
     /// <summary>What installing only this component does, as one imperative sentence without a period.</summary>
@@ -19,6 +22,9 @@ internal abstract class HostComponent
 
     /// <summary>Whether a change can restart a running etcd or its kubelet.</summary>
     public virtual bool MayDisrupt => true;
+
+    /// <summary>Returns the components that a complete installation has.</summary>
+    public static IReadOnlyList<HostComponent> Of(PlanRequest request) => request.IsStacked ? Stacked : All;
 
     /// <summary>Describes the changes that a host may need, for a plan.</summary>
     public abstract IEnumerable<string> Describe(MemberTarget target);

@@ -39,7 +39,11 @@ internal sealed record InstallCheck
             await FinishChangesAsync(context, planned, members, cancellationToken);
         }
 
-        await CheckFilesAsync(context, planned, members, cancellationToken);
+        if (!planned.Request.IsStacked)
+        {
+            await CheckFilesAsync(context, planned, members, cancellationToken);
+        }
+
         (IReadOnlyList<EtcdEndpointHealth> rows, bool isHealthy) = await AwaitHealthAsync(context, planned, members, cancellationToken);
         if (ReportsHealth)
         {
@@ -79,7 +83,7 @@ internal sealed record InstallCheck
     private static Task FinishChangesAsync(
         ClusterContext context, PlanningResult planned, EtcdMember[] members, CancellationToken cancellationToken)
     {
-        if (!planned.Plan.IsEmpty)
+        if (!planned.Plan.IsEmpty && !planned.Request.IsStacked)
         {
             CaKeyPlacement.Record(context.Topology, context.StagingPath, context.Events.Warning);
         }

@@ -11,13 +11,15 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>The checks of the hosts that come before an installation.</summary>
 internal static class InstallPreflight
 {
-    /// <summary>Returns the checks of Test-EtcdHost, for <see cref="ProcedurePlan.Preflight"/>. Null if no member is installed.</summary>
+    /// <summary>Returns the checks of Test-EtcdHost, for <see cref="ProcedurePlan.Preflight"/>.</summary>
     /// <param name="anyData">Whether the procedure replaces the hosts' data, so that any data is accepted.</param>
     /// <param name="known">The inspection of the hosts, if the procedure has one.</param>
     /// <param name="pullsImage">Whether the procedure pulls the etcd image itself, so that the hosts need not have it yet.</param>
+    /// <returns>Null if no member is installed, or if the hosts are Kubernetes nodes, which have passed kubeadm's checks.</returns>
     public static PhaseAction? Of(
         ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null, bool pullsImage = false)
-        => request.Members.Count == 0 ? null : token => CheckHostsAsync(context, request, anyData, known, pullsImage, token);
+        => request.Members.Count == 0 || request.IsStacked ? null
+            : token => CheckHostsAsync(context, request, anyData, known, pullsImage, token);
 
     /// <summary>
     /// Rejects a host whose etcd CA certificate differs from the one in the staging folder. Without this early check, the installation

@@ -69,7 +69,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         }.When(Only is null),
     ];
 
-    private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.All : [Only];
+    private IReadOnlyList<HostComponent> Components => Only is null ? HostComponent.Of(request()) : [Only];
 
     private EtcdPlan Plan => _planned!.Plan;
 
@@ -95,7 +95,8 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
 
     private Phase InStagingFolder(string id, string description, bool isCertificate)
     {
-        bool isNeeded = Only is null && _planned?.Staged.Steps.Any(step => step.IsCertificate == isCertificate) != false;
+        bool isNeeded = Only is null && !request().IsStacked
+            && _planned?.Staged.Steps.Any(step => step.IsCertificate == isCertificate) != false;
         return new Phase(id, description)
         {
             Pending = Change.OnWorkstation($"write {(isCertificate ? "certificates and keys" : "kubeadmcfg.yaml")} to the staging folder"),
@@ -161,6 +162,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
 
     private async Task StartAsync(CancellationToken cancellationToken)
     {
+        _planned ??= await PlanAsync(cancellationToken);
         EtcdMember[] starting = NotRolling;
         int ready = Plan.Topology.Members.Count - _failures.Count;
         if (Only is null && ready < Plan.Quorum && !Plan.Hosts.Any(host => host.IsEtcdRunning))

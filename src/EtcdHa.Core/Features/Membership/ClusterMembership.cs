@@ -30,7 +30,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     public EtcdMember Member => member;
 
-    /// <summary>Empty until <see cref="RemoveGracefullyAsync"/> is called.</summary>
+    /// <summary>Empty until the member is removed.</summary>
     public string RemovedId { get; private set; } = "";
 
     private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
@@ -44,6 +44,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <returns>This object.</returns>
     public async Task<ClusterMembership> KeepManifestAsync(EtcdMember before, bool isResumed, CancellationToken cancellationToken)
     {
+        _request = _request with { IsStacked = Topology.ManagedBy == EtcdManager.Kubeadm };
         if (await KeptManifests.ForIdentityAsync(context, before, Member, _ => isResumed, cancellationToken) is { } kept)
         {
             _request = _request with { Kept = new Dictionary<string, KeptManifest> { [Member.Name] = kept } };
@@ -84,6 +85,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
         => InstallPreflight.RequireSameCaAsync(context, _request, cancellationToken);
+
+    /// <inheritdoc cref="PeerCertificate.RequireValidAsync"/>
+    public async Task RequireValidCertificateAsync(CancellationToken cancellationToken) => await PeerCertificate.RequireValidAsync(
+        await context.Hosts.OpenAsync(Member, cancellationToken), Topology, Member, context.Clock.GetUtcNow(), cancellationToken);
 
     /// <summary>Returns the Test-EtcdHost checks for the member's host.</summary>
     /// <param name="isCleared">Whether the host's existing etcd data will be moved aside before the member is installed.</param>
@@ -164,6 +169,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>, <c>MemberAlreadyHealthy</c>.</exception>
     public Task RemoveAsync(string id, bool refuseIfHealthy, CancellationToken cancellationToken)
     {
+        RemovedId = id;
         return _quorumGuard.ChangeMembersAsync(new MemberRemoved(id), Removal, cancellationToken, RefusalIfHealthy);
 
         EtcdClusterException? RefusalIfHealthy(ClusterView view)
@@ -189,7 +195,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <summary>The phase for <see cref="ClearHostAsync"/>. If the host leaves the cluster permanently, it may be unreachable.</summary>
     public Phase ClearHost(string phaseId, bool isLeaving)
     {
-        string otherFiles = isLeaving ? ", certificates, kubelet configuration" : "";
+        string otherFiles = Uninstalls(isLeaving) ? ", certificates, kubelet configuration" : "";
         return new(phaseId, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
         {
             Pending = Change.On(Member, $"stop etcd, and move aside its manifest{otherFiles} and the data in {Topology.DataDirectory}"),
@@ -265,7 +271,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
             InspectedHost host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
             return await MemberRemover.RemoveAsync(
-                session, Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !isLeaving);
+                session, Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !Uninstalls(isLeaving));
         }
         catch (EtcdSshException e)
         {
@@ -317,6 +323,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
         return other.Name == Member.Name ? NextStartRule.WithNewManifest(hostName, topology, other, host) : null;
     }
+
+    private bool Uninstalls(bool isLeaving) => isLeaving && Topology.ManagedBy == EtcdManager.EtcdHa;
 
     private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };
 

@@ -167,7 +167,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
 
     private async Task VerifyAsync(ClusterMembership changed, EtcdMembershipStatus status, CancellationToken cancellationToken)
     {
-        if (status is EtcdMembershipStatus.Joined or EtcdMembershipStatus.Removed)
+        if (status is EtcdMembershipStatus.Joined or EtcdMembershipStatus.Removed && Topology.ManagedBy == EtcdManager.EtcdHa)
         {
             Report(ForApiServers("The API servers still use the old list of members."));
         }

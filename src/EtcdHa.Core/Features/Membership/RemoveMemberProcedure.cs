@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
@@ -18,6 +19,12 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
     private bool HasCaKey => Context.Topology.HoldsCaKey(member);
 
     protected override ProcedurePlan Plan(RemoveMemberState state)
+        => Topology.ManagedBy == EtcdManager.EtcdHa ? PlanRemoval(state) : PlanRemovalOfDeadMember(state);
+
+    protected override Task<RemoveMemberState> ObserveAsync(CancellationToken cancellationToken)
+        => Task.FromResult(new RemoveMemberState(For(Current, member), Listed(member)?.Id, Current.Without([member])));
+
+    private ProcedurePlan PlanRemoval(RemoveMemberState state)
     {
         ClusterMembership leaving = state.Leaving;
         RemainingTask? keyWarning = !HasCaKey ? null : new(
@@ -42,13 +49,22 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
         ]);
     }
 
-    protected override Task<RemoveMemberState> ObserveAsync(CancellationToken cancellationToken)
+    // The host stays as the other tool has configured it. Only a stacked member's manifest and data move, so that the node can join again.
+    private ProcedurePlan PlanRemovalOfDeadMember(RemoveMemberState state)
     {
-        EtcdTopology desired = Current with
-        {
-            CaKeyHost = HasCaKey ? EtcdTopology.NoCaKeyHost : Current.CaKeyHost,
-            Members = [.. Current.Members.Where(m => m.Name != member.Name)],
-        };
-        return Task.FromResult(new RemoveMemberState(For(Current, member), Listed(member)?.Id, desired));
+        bool isStacked = Topology.ManagedBy == EtcdManager.Kubeadm;
+        string remaining = isStacked ? KubeadmInstructions.ForgetNodes([member]) : new SystemdInstructions(Context.Facts).Disable(member);
+        return new($"Remove the dead member {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}",
+        [
+            RecordChange(new(MemberAction.Remove, member.Name)),
+            new Phase("remove-member", "Remove the member from the cluster, unless it has become healthy")
+            {
+                Pending = Change.OnCluster($"remove member {state.Id}"),
+                Apply = token => state.Leaving.RemoveAsync(state.Id!, refuseIfHealthy: true, token),
+                IsPointOfNoReturn = true,
+            }.When(state.Id is not null),
+            state.Leaving.ClearHost("clear-host", isLeaving: true).When(isStacked),
+            .. Finish(state.Leaving, state.Desired, EtcdMembershipStatus.Removed, new RemainingTask($"{member} was removed. {remaining}")),
+        ]);
     }
 }

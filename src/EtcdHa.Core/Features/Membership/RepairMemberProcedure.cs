@@ -61,6 +61,9 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
                 Apply = joining.ClearCorruptAlarmAsync,
             },
         ];
+
+        // The repair of a stacked member issues no certificate.
+        PhaseAction[] certificate = joining.Topology.ManagedBy == EtcdManager.Kubeadm ? [joining.RequireValidCertificateAsync] : [];
         return new(Summary(state),
         [
             // Until the repaired member is a voter again, one more failure may cause a quorum loss.
@@ -68,7 +71,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
                 .When(!SkipSnapshot && !state.IsStarted),
             RecordChange(request.Record) with
             {
-                Preconditions = state.IsStarted ? [] : [joining.RequireSafeJoinAsync, joining.RequireSameCaAsync],
+                Preconditions = state.IsStarted ? [] : [joining.RequireSafeJoinAsync, joining.RequireSameCaAsync, .. certificate],
             },
             .. state.IsStarted ? [] : replace,
             .. Join(joining, state.IsStarted),
@@ -101,7 +104,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
             DataFault = request.DataFault(Context.Facts),
             HasPassedPreflight = isRecorded && Listed(repaired) is { IsLearner: true },
             IsStarted = request.IsStarted(Context.Facts),
-            WithoutCertificates = await CertificateReissue.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
+            WithoutCertificates = desired.ManagedBy == EtcdManager.Kubeadm ? []
+                : await CertificateReissue.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
         };
     }
 

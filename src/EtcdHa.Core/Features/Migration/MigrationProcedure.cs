@@ -7,6 +7,7 @@ using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Membership;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Migration;
@@ -88,7 +89,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
                 "Start the member if it is stopped. Otherwise, take a backup, and restore it on new hosts.");
         }
 
-        await Combined.NewQuorumGuard().RequireAsync(Topologies.Old, NextStartRule.WithOtherManager, cancellationToken);
+        await Combined.NewQuorumGuard().RequireAsync(Topologies.Old, NextStartRule.Refusal, cancellationToken);
         List<EtcdMember> withOldData = [];
         foreach (EtcdMember member in Topologies.New)
         {
@@ -197,7 +198,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
     {
         HostEtcd host = await Combined.NewQuorumGuard().ObserveHostAsync(member, cancellationToken);
         string name = Context.Hosts.NameOf(member);
-        if (NextStartRule.KubernetesKubelet(name, Topologies.Combined, member, host) is { } refusal)
+        if (KubernetesNode.Refusal(name, member, host.Kubeconfig) is { } refusal)
         {
             throw refusal;
         }

@@ -4,7 +4,7 @@ using EtcdHa.Core.Configuration.Topology;
 namespace EtcdHa.Core.Features.Migration;
 
 /// <summary>The topologies of a cluster before, during and after its migration to new hosts.</summary>
-/// <param name="Combined">The old members followed by the new members. The cluster is read-only for other commands.</param>
+/// <param name="Combined">The old members followed by the new members.</param>
 internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<EtcdMember> Old, IReadOnlyList<EtcdMember> New)
 {
     /// <summary>The topology after the migration. The CA key stays in the staging folder.</summary>
@@ -15,7 +15,7 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
         .Where(a => !a.Value.Contains('/', StringComparison.Ordinal) && New.Any(m => m.ExtraValue(Combined, a.Name) is null))
         .Select(a => a.Name).Distinct();
 
-    /// <summary>Combines the topology of a read-only cluster with its new members. They inherit the settings that fit any host.</summary>
+    /// <summary>Combines the topology of the old cluster with its new members. They inherit the settings that fit any host.</summary>
     /// <param name="source">The topology. It may already list new members if it was refreshed during the migration.</param>
     /// <exception cref="EtcdTopologyException">A new member is invalid, or has the name or the address of an old member.</exception>
     /// <exception cref="EtcdClusterException"><c>MigrationRefused</c>: the topology lists no old member.</exception>
@@ -28,9 +28,9 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
             throw MigrationErrors.Refused(source, "-NewMember lists its current members", "Specify new hosts.");
         }
 
-        ILookup<bool, EtcdNameValue> arguments = source.ExtraArgs.ToLookup(a => ArgumentRules.IsLocation(a.Name) || IsAboutOldHost(a.Value)
-            || (a.Name == WalVolume.Flag && source.ManagedBy == EtcdManager.Systemd));
-        ILookup<bool, EtcdPatch> patches = source.Patches.ToLookup(patch => IsAboutOldHost(patch.Content));
+        var hostSpecific = new HostSpecificSettings(source, old);
+        ILookup<bool, EtcdNameValue> arguments = source.ExtraArgs.ToLookup(hostSpecific.Includes);
+        ILookup<bool, EtcdPatch> patches = source.Patches.ToLookup(hostSpecific.Includes);
         EtcdTopology combined = TopologyRules.Validate(source with
         {
             CaKeyHost = EtcdTopology.NoCaKeyHost,
@@ -47,8 +47,6 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
             ],
         }).Topology;
         return new(combined, [.. combined.Members.Take(old.Length)], [.. combined.Members.Skip(old.Length)]);
-
-        bool IsAboutOldHost(string text) => old.Any(m => m.IsMentionedIn(text));
     }
 
     /// <summary>Returns the topology that has only the given members, in the order of <see cref="Combined"/>.</summary>

@@ -198,10 +198,20 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         TopologyStore.WriteStaged(desired, context.StagingPath);
         EtcdMember[] changed =
             [.. state.Dropped, .. desired.Members.Where((m, i) => i == 0 || request.Original?.Members.Contains(m) == false)];
-        TopologyStore.UpdateFile(
-            context.Topology, context.StagingPath, file => changed.Aggregate(file, (edited, m) => edited.WithMemberOf(desired, m)),
-            context.Events.Warning);
+        TopologyStore.UpdateFile(context.Topology, context.StagingPath, Restored, context.Events.Warning);
         return await new BackupSchedule(context.With(desired)).AdoptAsync(desired, state.Members, cancellationToken);
+
+        EtcdTopology Restored(EtcdTopology file)
+        {
+            file = changed.Aggregate(file, (edited, member) => edited.WithMemberOf(desired, member));
+            return file.ManagedBy == desired.ManagedBy ? file : file with
+            {
+                ManagedBy = desired.ManagedBy,
+                ExtraArgs = desired.ExtraArgs,
+                Patches = desired.Patches,
+                Members = desired.Members,
+            };
+        }
     }
 
     /// <param name="restored">Returns the topology of the restored cluster, which gets its backup schedule in an earlier phase.</param>
@@ -354,7 +364,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     private PlanRequest Install(RestoreState state, EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-        => new(topology, members, context.StagingPath, new()) { Kept = state.Manifests };
+        => new(topology, members, context.StagingPath, new()) { Kept = state.Manifests, IsStacked = state.IsStacked };
 
     private Task ForEachAsync(
         RestoreState state, IEnumerable<EtcdMember> members, Func<HostSession, MemberTarget, DataRestorer, CancellationToken, Task> work,

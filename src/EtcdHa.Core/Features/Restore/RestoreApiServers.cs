@@ -61,11 +61,16 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     /// <summary>Returns the error to report after <see cref="RestartAsync"/>, if <see cref="HasFailed"/>.</summary>
     /// <param name="undo">The command that undoes the restore; null if there is none.</param>
     public EtcdClusterException Failure(string? undo)
+        => Failure(Topology, _servers.Select(s => s.HostName).Union(_failures.Select(f => f.Host)).Except(_restarted), _failures, undo);
+
+    /// <summary>Returns the error for the API servers on some hosts, which are not ready after a restore.</summary>
+    public static EtcdClusterException Failure(
+        EtcdTopology topology, IEnumerable<string> hosts, IReadOnlyList<(string Host, EtcdHaException Error)> failures, string? undo)
     {
-        string left = string.Join(", ", _servers.Select(s => s.HostName).Union(_failures.Select(f => f.Host)).Except(_restarted));
-        string why = string.Join(" ", _failures.Select(f => f.Error.Message));
+        string left = string.Join(", ", hosts);
+        string why = string.Join(" ", failures.Select(f => f.Error.Message));
         string advice = undo is null ? "Get-EtcdBackup lists other backups." : $"To undo the rollback, run: {undo}";
-        return new(_failures[0].Error, EtcdError.RestoreApiServerRestartFailed, Topology, left, why, advice) { Subject = Topology };
+        return new(failures[0].Error, EtcdError.RestoreApiServerRestartFailed, topology, left, why, advice) { Subject = topology };
     }
 
     private EtcdTopology Topology => context.Topology;
@@ -90,20 +95,23 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     }
 
     /// <summary>Checks that every API server can decrypt the restored data. Otherwise it cannot list Secrets.</summary>
+    /// <param name="stacked">The API servers beside stacked members, which this class does not restart.</param>
+    /// <param name="source">The data to restore.</param>
     /// <param name="mayLackKeys">Whether a missing key is only a warning.</param>
     /// <exception cref="EtcdClusterException"><c>RestoreEncryptionKeyMissing</c>.</exception>
-    public async Task RequireEncryptionKeysAsync(RestoreSource source, bool mayLackKeys, CancellationToken cancellationToken)
+    public async Task RequireEncryptionKeysAsync(
+        IEnumerable<ApiServerHost> stacked, RestoreSource source, bool mayLackKeys, CancellationToken cancellationToken)
     {
-        foreach (Server server in _servers)
+        foreach (ApiServerHost server in _servers.Select(s => s.Host.ApiServer).Concat(stacked))
         {
-            if (server.Host.ApiServer.Found.Manifest is not { } manifest
+            if (server.Found.Manifest is not { } manifest
                 || source.EncryptionKeys(cancellationToken) is not { Count: > 0 } keys)
             {
                 continue;
             }
 
             EncryptionConfiguration? configured = manifest.EncryptionConfigPath is { } path
-                ? await server.Host.Session.QueryAsync(EncryptionConfiguration.Query(path), cancellationToken)
+                ? await server.Session.QueryAsync(EncryptionConfiguration.Query(path), cancellationToken)
                 : EncryptionConfiguration.None;
             if (configured is null)
             {
@@ -128,7 +136,8 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     /// <summary>Finds the API servers, and warns about each one that will not be restarted. Changes nothing.</summary>
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
-        foreach (EtcdSshTarget target in Topology.ControlPlaneHosts())
+        IReadOnlyList<EtcdMember> stacked = Topology.ManagedBy == EtcdManager.Kubeadm ? Topology.Members : [];
+        foreach (EtcdSshTarget target in Topology.ControlPlaneHostsWithout(stacked))
         {
             int known = _servers.Count;
             try

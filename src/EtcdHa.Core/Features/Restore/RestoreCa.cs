@@ -30,8 +30,9 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
             return new(StagedCa.RequireImportable(certificate, key, now), (certificate, key));
         }
 
-        // A surviving member or a running cluster has certificates of the existing CA, so a new CA is never the right choice for them.
-        return new(isStaged || request.SnapshotPath is null || request.RollsBack ? folder.Ca.ReadPair(now).CertificatePem : null, null);
+        // A survivor, a running cluster and stacked members keep their certificates, so a new CA is never the right choice for them.
+        bool keepsCertificates = request.SnapshotPath is null || request.RollsBack || context.Topology.ManagedBy == EtcdManager.Kubeadm;
+        return new(isStaged || keepsCertificates ? folder.Ca.ReadPair(now).CertificatePem : null, null);
     }
 
     /// <summary>Returns the phase that creates the files that a new workstation lacks.</summary>

@@ -39,7 +39,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         await Task.WhenAll(opening, hosts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RestoreSource source = await opening;
         EtcdTopology desired = request.KeepsOnlySurvivor
-            ? RestoreTopology.Only(topology, topology.Members.First(m => m.Name == request.Survivor)) : topology;
+            ? topology.Without([.. topology.Members.Where(m => m.Name != request.Survivor)]) : topology;
         string token = InitialClusterToken.New(RandomNumberGenerator.GetBytes);
         var origin = new RestoreOrigin(context, request, source);
         var state = new RestoreState(Bootstrapped(desired, token, origin.Uid), source, ca, await hosts)
@@ -80,9 +80,12 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             OldHosts = oldHosts,
             IsLive = request.RollsBack && state.Pending.Length > 0
                 && await checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
-            WithoutCertificates = ca.IsStaged
-                ? await CertificateReissue.FindAsync(context.With(state.Desired), state.Members, cancellationToken)
-                : state.Members,
+            WithoutCertificates = state switch
+            {
+                { IsStacked: true } => [],
+                { Ca.IsStaged: true } => await CertificateReissue.FindAsync(context.With(state.Desired), state.Members, cancellationToken),
+                _ => state.Members,
+            },
         };
     }
 

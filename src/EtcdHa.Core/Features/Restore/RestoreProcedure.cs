@@ -46,7 +46,9 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         EtcdMember[] empty = [.. state.ToStop.Where(member => !state.IsLive && state.Hosts[member.Name].Data.Metadata is null)];
         EtcdPhaseChange[] stops = Change.On(state.ToStop.Except(empty), Stop);
         bool stopsSurvivor = pending.Contains(state.Source.Survivor);
-        Phase saveSnapshot = SafetySnapshot.Phase("save-snapshot", Context, Restore.SaveUndoSnapshotAsync).When(state.IsLive);
+        var stacked = new StackedControlPlane(Context, state);
+        Phase saveSnapshot = stacked.StartingAgainOnFailure(SafetySnapshot.Phase("save-snapshot", Context, Restore.SaveUndoSnapshotAsync))
+            .When(state.IsLive);
         EtcdTopology restored = desired;
         return new(Summary(state),
         [
@@ -60,7 +62,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     token => Task.Run(() => state.OldHosts.RequireNoneRunning(request.Original ?? Topology), token),
                     token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
                     token => ApiServers.RequireOriginalGoneAsync(token),
-                    token => ApiServers.RequireEncryptionKeysAsync(state.Source, request.MayLackEncryptionKeys, token),
+                    async token => await ApiServers.RequireEncryptionKeysAsync(
+                        await stacked.ApiServersAsync(token), state.Source, request.MayLackEncryptionKeys, token),
                 ],
                 Pending = Change.On(pending, "pull the etcd image if it is missing"),
                 Apply = token => Restore.FindToolsAsync(state, token),
@@ -79,6 +82,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On([.. empty, .. state.OldHosts.Empty], Stop),
                 Apply = token => Restore.StopAsync(state, [.. empty, .. state.OldHosts.Empty], token),
             },
+            stacked.Stop.When(stopsSurvivor),
             saveSnapshot.When(stopsSurvivor),
             new Phase("stop-survivor", state.IsLive
                 ? $"Stop all members, and keep the database of {state.Source.Survivor} for the restore"
@@ -92,6 +96,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On(pending, $"write the snapshot and the restored data to the folder {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
+            stacked.Stop.When(!stopsSurvivor),
 
             // The snapshot is saved last, so that it misses as few writes as possible.
             saveSnapshot.When(!stopsSurvivor),
@@ -131,6 +136,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             {
                 Verify = token => Restore.VerifyAsync(state, token),
             },
+            stacked.Start(() => Restore.UndoCommand),
             new Phase("restart-api-servers", $"Restart one API server at a time, to empty its cache{ApiServers.OutageNotice}")
             {
                 Pending = ApiServers.Changes,
@@ -144,7 +150,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 {
                     if (!request.IsCopy)
                     {
-                        Context.Events.Warning(ApiServers.Advice);
+                        Context.Events.Warning(state.IsStacked ? stacked.Advice : ApiServers.Advice);
                     }
 
                     return Restore.CleanUpAsync(state, Topology, token);
@@ -164,6 +170,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     protected override async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreState state = await Restore.ObserveAsync(cancellationToken);
+        EtcdTopology original = request.Original ?? Context.Topology;
         _controlPlane ??= new(Context.With(state.Desired with { Members = state.Members }));
         ApiServers = new(Context.With(state.Desired), _controlPlane.OpenAsync)
         {
@@ -171,7 +178,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             Missing = state.Missing,
             OldEndpoints =
             [
-                .. (request.Original ?? Context.Topology).ClientUrls(),
+                .. original.ClientUrls(),
+                .. original.ManagedBy == EtcdManager.Kubeadm ? [$"https://127.0.0.1:{original.ClientPort}"] : Array.Empty<string>(),
                 .. state.Source.Content?.Members.SelectMany(member => member.ClientUrls) ?? [],
             ],
             FollowsAddresses = request is { Original: not null, IsCopy: false },
@@ -238,7 +246,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         if (state.Dropped.Count > 0)
         {
             notes.Add($"Members: {string.Join(", ", state.Dropped)} will be removed from the topology. The cluster tolerates no failure "
-                + "until you add members with Add-EtcdMember.");
+                + $"until you add members with {(state.IsStacked ? "kubeadm join" : "Add-EtcdMember")}.");
         }
 
         if (state.Ca.IsNew && !request.IsCopy)

@@ -34,6 +34,9 @@ internal sealed record RestoreState(
 
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
 
+    /// <summary>Whether the restore is in place, on the control plane nodes of kubeadm.</summary>
+    public bool IsStacked => Desired.ManagedBy == EtcdManager.Kubeadm;
+
     /// <summary>The members whose hosts can be reached.</summary>
     public EtcdMember[] Members => [.. Desired.Members.Where(m => Hosts.ContainsKey(m.Name))];
 

@@ -76,15 +76,31 @@ internal static class RestoreTopology
     ];
 
     /// <summary>Returns the topology with new addresses for some members. SSH connects to the new addresses.</summary>
+    /// <remarks>If all members leave the hosts on which another tool manages them, EtcdHa manages the new hosts.</remarks>
     /// <param name="addresses">Pairs of a member name and an IP address.</param>
     /// <exception cref="EtcdTopologyException"><c>MemberNotFound</c>, or the resulting topology is invalid.</exception>
     public static EtcdTopology WithAddresses(EtcdTopology topology, IReadOnlyList<EtcdNameValue> addresses)
     {
         RequireMembers(topology, addresses);
-        return TopologyRules.Validate(topology with
+        EtcdTopology moved = topology with
         {
             Members = [.. topology.Members.Select(m => addresses.LastOrDefault(a => a.Name == m.Name) is { } a ? m.OnHost(a.Value) : m)],
-        }).Topology;
+        };
+        bool hasOnlyNewHosts = !moved.Members.IntersectBy(topology.Members.Select(m => m.Address), m => m.Address).Any();
+        if (topology.ManagedBy != EtcdManager.EtcdHa && hasOnlyNewHosts)
+        {
+            var old = new HostSpecificSettings(topology, topology.Members);
+            moved = moved with
+            {
+                ManagedBy = EtcdManager.EtcdHa,
+                CaKeyHost = EtcdTopology.NoCaKeyHost,
+                ExtraArgs = [.. moved.ExtraArgs.Where(argument => !old.Includes(argument))],
+                Patches = [.. moved.Patches.Where(patch => !old.Includes(patch))],
+                Members = [.. moved.Members.Select(m => new EtcdMember(m.Name, m.Address) { SshTarget = m.SshTarget })],
+            };
+        }
+
+        return TopologyRules.Validate(moved).Topology;
     }
 
     /// <summary>
@@ -128,13 +144,6 @@ internal static class RestoreTopology
 
         TopologyStore.RefuseForeign(copy, stagingPath);
     }
-
-    /// <summary>Returns the topology without the other members.</summary>
-    public static EtcdTopology Only(EtcdTopology topology, EtcdMember member) => topology with
-    {
-        Members = [member],
-        CaKeyHost = topology.CaKeyHost is null || topology.HoldsCaKey(member) ? topology.CaKeyHost : EtcdTopology.NoCaKeyHost,
-    };
 
     private static string? Overlap(EtcdTopology original, EtcdTopology copy, string name, string[] usedHosts)
     {

@@ -82,7 +82,7 @@ internal sealed class DriftReader(ClusterContext context)
     {
         if (!IsManaged)
         {
-            return "the cluster is read-only in EtcdHa";
+            return $"{ManagerRule.ManagerOf(context.Topology)} manages the members";
         }
 
         if (facts.StagingError is not null)

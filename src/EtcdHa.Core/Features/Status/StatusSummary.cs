@@ -23,17 +23,26 @@ internal static class StatusSummary
     public static IEnumerable<string> Steps(IEnumerable<EtcdAction> actions) => actions.SelectMany(action => (string?[])
     [
         $"  - {WithDataLoss(action)}",
+        .. action.Description.Split('\n').Skip(1).Select(line => line.StartsWith(' ') ? line : $"    {line}"),
         action.Command.Length > 0 ? $"      {action.Command}" : null,
     ]).OfType<string>();
 
-    public static string Line(EtcdAction action) => $"{WithDataLoss(action)} {action.Command}".TrimEnd();
+    public static string Line(EtcdAction action)
+        => string.Join(' ', [WithDataLoss(action), .. action.Description.Split('\n').Skip(1).Select(line => line.Trim()), action.Command])
+            .TrimEnd();
 
     public static string Quorum(EtcdQuorum quorum)
         => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} healthy, {quorum.Quorum} needed for quorum."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
 
     private static string WithDataLoss(EtcdAction action)
-        => $"{action.Description}{(action.DataLoss.Length > 0 ? $" You lose {action.DataLoss}." : "")}";
+    {
+        string loss = action.DataLoss.Length > 0 ? $"You lose {action.DataLoss}." : "";
+        string[] lines = action.Description.Split('\n');
+
+        // The first of several lines introduces shell commands.
+        return (lines.Length > 1 ? $"{loss} {lines[0]}" : $"{lines[0]} {loss}").Trim();
+    }
 
     private static IEnumerable<string[]> Members(EtcdQuorum quorum) =>
     [

@@ -79,7 +79,7 @@ internal static class MemberRemover
 
         log.Verbose($"{session.HostName}: removing the manifest and waiting for etcd to exit");
         string script = MoveAsideScript.Functions
-            + MoveAsideScript.Stop(paths.Manifest, host.Etcd.Own, paths.Data, wait, isForGood: !(isHealthy && isRunning));
+            + MoveAsideScript.Stop(paths.Manifest, host.Etcd, paths.Data, wait, isForGood: !(isHealthy && isRunning));
         RemoteOutput output = await session.ChangeAsync("remove the manifest", script, wait + MoveTimeout, cancellationToken);
         if (output.ExitCode == MoveAsideScript.StillRunning)
         {

@@ -71,16 +71,30 @@ internal static class MoveAsideScript
 
         """;
 
+    /// <summary>The shell functions that stop a static pod on a Kubernetes node.</summary>
+    public static string EndProcesses { get; } = ShellScript.Load("end-processes.sh") + "\n";
+
     /// <summary>
-    /// Returns a script that stops etcd by moving its manifest away, and waits until the given processes have exited and the data is not in
+    /// Returns a script that stops etcd by moving its manifest away, and waits until the member's processes have exited and the data is not in
     /// use. After a timeout or an interruption it moves the manifest back. Appended commands can do the same with <c>back</c>.
     /// </summary>
     /// <param name="isForGood">Whether to also wait for 3 seconds without any etcd. The kubelet may start a crash-looping etcd once more
     /// before it notices that the manifest is gone.</param>
     /// <param name="keptAs">Where the manifest goes; null for a timestamped name in the parent of the static pod folder.</param>
-    public static string Stop(
-        string manifest, IEnumerable<EtcdProcess> etcds, string data, TimeSpan wait, bool isForGood, string? keptAs = null)
+    public static string Stop(string manifest, HostEtcd host, string data, TimeSpan wait, bool isForGood, string? keptAs = null)
     {
+        string[] etcds = [.. host.Own.Select(etcd => string.Create(CultureInfo.InvariantCulture, $"{etcd.Id}:{etcd.StartedAt}"))];
+        string terminate = host.Kubeconfig is null ? "" : EndProcesses + $$"""
+            forget_pods
+            ids=$(holding_data {{PosixShell.Quote(data)}})
+            for known in {{string.Join(' ', etcds)}}; do ! runs "$known" || ids="$ids ${known%:*}"; done
+            signal TERM $ids
+
+            """;
+
+        // Like the kubelet, the script kills a process that has used up its grace period.
+        string kill = host.Kubeconfig is null ? ""
+            : $"[ \"$(uptime)\" -lt $((began + 30)) ] || signal KILL $(holding_data {PosixShell.Quote(data)})\n";
         string folder = UnixPath.Parent(manifest);
         string aside = UnixPath.Join(UnixPath.Parent(folder), manifest[(folder.Length + 1)..]);
         string to = keptAs is null ? PosixShell.Quote(aside) + ".$stamp" : PosixShell.Quote(keptAs);
@@ -95,13 +109,14 @@ internal static class MoveAsideScript
             back_at_end() { trap back EXIT; trap "trap '' HUP INT PIPE TERM; exit 143" HUP INT PIPE TERM; }
             back_at_end
             aside "$manifest" "$out"
-            uptime() { read -r seconds rest < /proc/uptime; echo "${seconds%.*}"; }
-            deadline=$(($(uptime) + {{(int)Math.Ceiling(wait.TotalSeconds)}}))
+            {{terminate}}uptime() { read -r seconds rest < /proc/uptime; echo "${seconds%.*}"; }
+            began=$(uptime)
+            deadline=$((began + {{(int)Math.Ceiling(wait.TotalSeconds)}}))
             calm=0
             while :; do
-                if runs {{string.Join(' ', etcds.Select(e => $"{e.Id}:{e.StartedAt}"))}} || in_use {{PosixShell.Quote(data)}}; then
+                if runs {{string.Join(' ', etcds)}} || in_use {{PosixShell.Quote(data)}}; then
                     calm=0
-                    [ "$(uptime)" -lt "$deadline" ] || exit {{StillRunning}}
+                    {{kill}}[ "$(uptime)" -lt "$deadline" ] || exit {{StillRunning}}
                 else
                     calm=$((calm + 1))
                     [ "$calm" -lt {{(isForGood ? 12 : 1)}} ] || break

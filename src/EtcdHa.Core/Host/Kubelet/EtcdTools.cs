@@ -18,6 +18,9 @@ internal sealed record EtcdTools(string Image, string Command)
     /// <summary>Whether the command that was found has --bump-revision. A restore lacks it before etcd 3.4.27 and 3.5.10.</summary>
     public bool CanBumpRevision { get; private init; }
 
+    /// <summary>The path at which a program sees the folder of <see cref="Functions"/>, as a shell word.</summary>
+    private string Work { get; init; } = "/work";
+
     /// <summary>Returns null if no tool on the host can run a container.</summary>
     public static EtcdTools? Of(KubeletFacts facts, string image)
     {
@@ -49,12 +52,24 @@ internal sealed record EtcdTools(string Image, string Command)
     }
 
     /// <summary>
+    /// Like <see cref="FindAsync"/>, for a host that runs etcd as a service and has its tools. They run in the current directory, at the
+    /// lowest priority and without a network.
+    /// </summary>
+    public static Task<EtcdTools> FindOnHostAsync(
+        HostSession session, EtcdMember member, string command, CancellationToken cancellationToken)
+    {
+        const string Isolated = "unshare --net sh -c 'ip link set lo up && exec nice -n 19 \"$@\"' sh";
+        return new EtcdTools("the host", Isolated) { Work = "$folder" }.FindProgramAsync(session, member, command, cancellationToken);
+    }
+
+    /// <summary>
     /// Returns shell code that defines two functions. <c>run PROGRAM …</c> runs a program in the given folder of the host, which is
-    /// mounted at <c>/work</c>. <c>serve SECONDS PROGRAM … &amp;</c> starts one in the background, until the time is over or <c>$!</c>
+    /// mounted at <c>$work</c>. <c>serve SECONDS PROGRAM … &amp;</c> starts one in the background, until the time is over or <c>$!</c>
     /// gets a signal.
     /// </summary>
     public string Functions(string folder) => $$"""
         folder={{PosixShell.Quote(folder)}}
+        work={{Work}}
         image={{PosixShell.Quote(Image)}}
         container=etcdha-{{RandomNumberGenerator.GetHexString(12, lowercase: true)}}
         run() { {{Command}} "$@"; }

@@ -50,7 +50,12 @@ for process in /proc/[0-9]*; do
     esac
 done
 [ -n "$tool" ] || end 1 'etcd is not running on this host'
-[ -x "$tool" ] || end 1 'the etcd container has no /usr/local/bin/etcdctl'
+# A member that runs as a service has its tools on the host.
+for candidate in "$tool" /usr/bin/etcdctl /opt/bin/etcdctl; do
+    tool=$candidate
+    [ ! -x "$tool" ] || break
+done
+[ -x "$tool" ] || end 1 'etcdctl is neither in /usr/local/bin beside etcd, nor in /usr/bin or /opt/bin on the host'
 
 [ -n "$client" ] || end 1 'the host has no client certificate for etcd'
 export LC_ALL=C ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$ca_file"

@@ -50,7 +50,7 @@ public abstract class GuideCommand : ClusterCommand
     // No host is contacted with -WhatIf, or if no member passes the checks on the workstation.
     private protected sealed override async Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        if (ChangeOf(cluster.Members) is { WorksOnReadOnlyCluster: false } && ReadOnlyRule.Refusal(cluster.Topology) is { } refusal)
+        if (ChangeOf(cluster.Members) is { } request && ManagerRule.Refusal(cluster.Topology, request) is { } refusal)
         {
             throw refusal;
         }

@@ -44,8 +44,7 @@ public sealed class UnlockEtcdHostCommand : ClusterCommand
         => (NewMember ?? []).Select(TopologyRules.ValidateMemberOnHost)
             .ExceptBy(topology.Members.Select(m => m.Address), m => m.Address);
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(ClusterOperation.Auxiliary, members) { WorksOnReadOnlyCluster = true };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Auxiliary, members);
     private protected override string Effect => "Break the lock that another EtcdHa command holds on the host";
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

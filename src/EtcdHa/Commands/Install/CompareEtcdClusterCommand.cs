@@ -61,7 +61,7 @@ public sealed class CompareEtcdClusterCommand : ClusterCommand
 
     private protected override void Check(EtcdTopology topology)
     {
-        if (ReadOnlyRule.Refusal(topology) is { } refusal)
+        if (ManagerRule.Refusal(topology, new(ClusterOperation.Install, topology.Members)) is { } refusal)
         {
             throw refusal;
         }

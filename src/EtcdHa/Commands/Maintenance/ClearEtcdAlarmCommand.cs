@@ -47,7 +47,7 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
 
     /// <summary>
     /// The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups
-    /// are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.
+    /// are kept, but count as those of another cluster. No alarm is cleared.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(AcceptDataLoss)), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(ClusterNameCompleter))]
@@ -89,7 +89,7 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => AcceptDataLoss is null
         ? new ChangeRequest(ClusterOperation.Operate, members)
-        : new AcceptDataLossRequest(members, [.. _backupFolders.SelectMany(BackupFiles.FindIn)]) { WorksOnReadOnlyCluster = true };
+        : new AcceptDataLossRequest(members, [.. _backupFolders.SelectMany(BackupFiles.FindIn)]);
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 

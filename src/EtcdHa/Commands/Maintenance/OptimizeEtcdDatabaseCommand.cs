@@ -73,8 +73,8 @@ public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
 
     private protected override string Activity => "Defragmenting databases";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(ClusterOperation.Operate, members) { WorksOnReadOnlyCluster = !Offline };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new DefragmentRequest(members, Offline);
+
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits

@@ -103,8 +103,7 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
         MigrationTopologies.Of(topology, NewMember);
     }
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new(ClusterOperation.Migrate, members) { WorksOnReadOnlyCluster = true };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Migrate, members);
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => Undo
         ? new UndoMigrationProcedure(context, NewMember) { KnownClients = KnownClient }

@@ -274,6 +274,9 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         {
             RollsBack = Rollback,
             OnlyMember = SingleMember ? FromMember : null,
+            Survivor = FromMember,
+            SnapshotPath = _request?.SnapshotPath,
+            ChangesHosts = Address.Length > 0,
         };
 
     // The staged token need not match the topology, because a restore generates a new one.

@@ -34,7 +34,7 @@ public sealed class TopologyArgumentTests : IDisposable
         ScriptResult result =
             _session.Invoke($"try {{ Copy-EtcdMemberFiles '{_file}' -ErrorAction Stop }} catch {{ $_.FullyQualifiedErrorId }}");
 
-        Assert.StartsWith("ClusterReadOnly,", result.Text(), StringComparison.Ordinal);
+        Assert.StartsWith("ManagedByOtherTool,", result.Text(), StringComparison.Ordinal);
     }
 
     [Fact]

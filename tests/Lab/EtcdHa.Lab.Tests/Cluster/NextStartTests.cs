@@ -102,7 +102,7 @@ public sealed class NextStartTests : IDisposable
             """);
         string before = host.Fingerprint();
 
-        Assert.Equal(["ClusterReadOnly"], ErrorsOf(_session.Run(
+        Assert.Equal(["ManagedByOtherTool"], ErrorsOf(_session.Run(
             "$topology | Import-EtcdCluster -StagingPath \"$staging-imported\" | Install-EtcdCluster -StagingPath \"$staging-imported\"")));
         Assert.Equal(["KubeletBelongsToCluster"], Errors("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss"));
         Assert.Equal(["KubeletBelongsToCluster"], Errors("Uninstall-EtcdCluster -Confirm:$false"));

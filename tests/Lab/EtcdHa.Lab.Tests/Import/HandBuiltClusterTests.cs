@@ -256,7 +256,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
             command =>
             {
                 System.Management.Automation.ErrorRecord error = folder.Run($"T | {command}").Errors[0];
-                Assert.StartsWith("ClusterReadOnly,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+                Assert.StartsWith("ManagedByOtherTool,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
                 Assert.Contains(manager, error.Exception.Message, StringComparison.Ordinal);
             });
     }

@@ -18,13 +18,27 @@ internal static class ControlPlaneHost
         host.Root($"{Prepare}\nkubeadm init --config /root/kubeadm-config.yaml --skip-phases=addon {Ignored}", timeoutSec: 360);
     }
 
+    /// <summary>Runs <c>kubeadm init</c> with stacked etcd. The host is also the control plane endpoint.</summary>
+    public static void KubeadmInitStacked(this LabHost host) => host.KubeadmInit($"""
+        apiVersion: kubeadm.k8s.io/v1beta4
+        kind: ClusterConfiguration
+        kubernetesVersion: {host.Root("kubeadm version -o short")}
+        controlPlaneEndpoint: {host.Address}:6443
+        etcd:
+          local:
+            imageTag: 3.5.30-0
+
+        """);
+
+    /// <summary>Runs a join command that kubeadm has printed.</summary>
+    public static void KubeadmJoin(this LabHost host, string command) => host.Root($"{Prepare}\n{command} {Ignored}", timeoutSec: 360);
+
     /// <summary>Runs <c>kubeadm join --control-plane</c>, with the commands of the migration runbook.</summary>
     public static void KubeadmJoin(this LabHost host, LabHost first)
     {
         string commands = new RunbookPage("migrate.md").Items()
             .Single(item => item.Code.Contains("upload-certs", StringComparison.Ordinal)).Code;
-        string join = first.Root(commands);
-        host.Root($"{Prepare}\n{join} {Ignored}", timeoutSec: 360);
+        host.KubeadmJoin(first.Root(commands));
     }
 
     /// <summary>

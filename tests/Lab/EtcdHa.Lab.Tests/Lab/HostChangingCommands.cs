@@ -8,7 +8,7 @@ internal static class HostChangingCommands
     private static readonly string[] WorkstationOnly = ["Backup-EtcdCluster", "Copy-EtcdBackup", "Import-EtcdCluster"];
 
     /// <summary>Cmdlets that refuse every cluster that EtcdHa manages. MigrationTests covers them.</summary>
-    private static readonly string[] ReadOnlyClustersOnly = ["Move-EtcdCluster"];
+    private static readonly string[] OtherManagersOnly = ["Move-EtcdCluster"];
 
     // $member is the member that the situation is about. The lab's last host is spare. ./snapshot.db comes from Prepare.
     private static readonly Dictionary<string, string> Scripts = new()
@@ -53,7 +53,7 @@ internal static class HostChangingCommands
         return session.Run("""
             Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') -and $_.Parameters.ContainsKey('Credential') } |
                 ForEach-Object Name
-            """).RequireNoErrors().As<string>().Except(WorkstationOnly).Except(ReadOnlyClustersOnly).Order();
+            """).RequireNoErrors().As<string>().Except(WorkstationOnly).Except(OtherManagersOnly).Order();
     }
 
     /// <summary>Saves the snapshot that some rows need, while the cluster is healthy.</summary>

@@ -68,7 +68,7 @@ public sealed class MigrationTests(OwnClusters clusters)
 
         using (var imported = OperatorFolder.Import(folder.Path + "-imported"))
         {
-            Assert.Equal("ClusterReadOnly", imported.ErrorOf("T | Update-EtcdCertificate -WhatIf"));
+            Assert.Equal("ManagedByOtherTool", imported.ErrorOf("T | Update-EtcdCertificate -WhatIf"));
             imported.Succeed($"{Move} -WhatIf");
         }
 

@@ -99,16 +99,7 @@ public sealed class MigrationRunbookTests : IDisposable
 
     private void BuildStackedCluster()
     {
-        _controlPlane[0].KubeadmInit($"""
-            apiVersion: kubeadm.k8s.io/v1beta4
-            kind: ClusterConfiguration
-            kubernetesVersion: {_controlPlane[0].Root("kubeadm version -o short")}
-            controlPlaneEndpoint: {_controlPlane[0].Address}:6443
-            etcd:
-              local:
-                imageTag: 3.5.30-0
-
-            """);
+        _controlPlane[0].KubeadmInitStacked();
         _controlPlane[1].KubeadmJoin(_controlPlane[0]);
     }
 }

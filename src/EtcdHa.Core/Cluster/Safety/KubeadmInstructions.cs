@@ -1,0 +1,92 @@
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Steps;
+using static EtcdHa.Core.Cluster.Safety.ShellSteps;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>How to do with kubeadm what EtcdHa does not do on stacked etcd. kubeadm names each member after its node.</summary>
+internal sealed class KubeadmInstructions(ClusterFacts facts)
+{
+    private const string Kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
+
+    private static readonly string[] Certificates = ["etcd-server", "etcd-peer", "etcd-healthcheck-client", "apiserver-etcd-client"];
+
+    /// <summary>How to add a control plane node, and with it a member.</summary>
+    public static string Join { get; } = Step(
+        "On a healthy control plane node, print the join command, and then run it on the new node:",
+        "sh -c 'kubeadm token create --print-join-command --certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)'");
+
+    /// <summary>What remains to do in Kubernetes for nodes whose members have been removed.</summary>
+    public static string ForgetNodes(IReadOnlyList<EtcdMember> members) => Steps(
+        Step("On a healthy control plane node, delete the old node from Kubernetes:", $"{Kubectl} delete node {Words(members)}"),
+        Step("If the old node still exists, reset it before it joins again:", "kubeadm reset"),
+        Join);
+
+    public string For(ChangeRequest request) => request switch
+    {
+        UninstallRequest { OnlyMovesData: true } => MoveDataAside(request.Targets),
+        UninstallRequest => Steps(
+            Step($"On {Names(request.Targets)}, remove the node and its member:", "kubeadm reset"),
+            Step("Then, on a remaining control plane node:", $"{Kubectl} delete node {Words(request.Targets)}")),
+        AddMemberRequest => Join,
+        ChangeMemberRequest change when facts.Topology.Members.Count == 1 => ChangeOnlyAddress(change.Member, change.Changed.Address),
+        RepairMemberRequest repair when facts.Topology.Members.Count == 1 => ChangeOnlyAddress(repair.Member, repair.Repaired.Address),
+        MembershipRequest => Steps(
+            $"Replace the node. If {Names(request.Targets)} is down, Remove-EtcdMember removes its member; otherwise kubeadm reset does.",
+            ForgetNodes(request.Targets)),
+        { Operation: ClusterOperation.Restore } => "A stacked member cannot move to another host. Restore without -Address, name the "
+            + "lost nodes in -LostMember, and join new nodes afterwards. To restore on new hosts instead, give every member an address.",
+        { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles } => Step(
+            $"On {Names(request.Targets)}, renew the certificates. etcd and the API server use them for each new connection:",
+            Certificates.Select(name => $"kubeadm certs renew {name}")),
+        { Operation: ClusterOperation.RotateCa } => "kubeadm cannot rotate a CA. Follow \"Manual Rotation of CA Certificates\" in the "
+            + "Kubernetes documentation, or migrate the cluster to hosts that EtcdHa manages.",
+        { Operation: ClusterOperation.Upgrade } => Steps(
+            "kubeadm upgrades etcd together with Kubernetes. To choose the version, set etcd.local.imageTag in its ClusterConfiguration.",
+            Step("On a control plane node, list the upgrades and their commands:", "kubeadm upgrade plan")),
+        { Operation: ClusterOperation.ConfigureKubelet }
+            => Step($"kubeadm configures the kubelet. To start it, run on {Names(request.Targets)}:", "systemctl enable --now kubelet"),
+        { Operation: ClusterOperation.ConfigureClients }
+            => "Each API server uses the member on its own node, so there are no endpoints to update.",
+        _ when request.Targets.All(member => facts.HostOf(member) is { IsInstalled: false, ClusterId: not null }) => Step(
+            $"On {Names(request.Targets)}, create the manifest again. The member keeps its data:", "kubeadm init phase etcd local"),
+        _ => Steps(
+            Step(
+                "kubeadm generates the manifests. Set etcd's flags in etcd.local.extraArgs of its ClusterConfiguration:",
+                $"{Kubectl} -n kube-system edit configmap kubeadm-config"),
+            Step($"Then, on {Names(facts.Topology.Members)}, one node at a time:", "kubeadm upgrade node phase control-plane")),
+    };
+
+    private static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
+
+    private static string Words(IEnumerable<EtcdMember> members) => string.Join(' ', members.Select(member => Word(member.Name)));
+
+    private string MoveDataAside(IReadOnlyList<EtcdMember> members)
+    {
+        string data = Word(UnixPath.Join(facts.Topology.DataDirectory, "member"));
+        return Step(
+            $"On {Names(members)}, stop etcd and rename its data:", $"mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}",
+            "systemctl restart kubelet", "pkill -x etcd", $"mv -T {data} {data}.old");
+    }
+
+    // A single member needs no peers, so it starts although etcd's member list still has the old peer URL.
+    private string ChangeOnlyAddress(EtcdMember member, string address)
+    {
+        EtcdTopology topology = facts.Topology;
+        string target = address == member.Address ? "<new address>" : address;
+        string pki = Word(UnixPath.Join(topology.CertificatesDirectory, "etcd"));
+        string id = facts.HostOf(member)?.MemberId ?? "<member ID>";
+        return Steps(
+            Step(
+                $"On {member}, issue etcd's certificates for the new address, and put that address in the manifest:",
+                $"sh -c 'cd {pki} && for file in server.crt server.key peer.crt peer.key; do mv $file $file.old; done'",
+                "kubeadm init phase certs etcd-server", "kubeadm init phase certs etcd-peer",
+                $"sh -c 'sed \"s/\\b{member.Address}\\b/{target}/g\" {MemberSteps.ManifestPath} > /etc/kubernetes/etcd.new'",
+                $"mv /etc/kubernetes/etcd.new {MemberSteps.ManifestPath}", "systemctl restart kubelet"),
+            Step(
+                "When etcd runs, update its member list:",
+                $"sh -c '/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdctl {ClientOptions(topology, member.At(target))} "
+                    + $"member update {id} --peer-urls {member.At(target).PeerUrl(topology)}'"),
+            "The API server's manifest and certificate, and the kubeconfig files, need the new address too. Then import the cluster again.");
+    }
+}

@@ -1,0 +1,129 @@
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using static EtcdHa.Core.Cluster.Safety.ShellSteps;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>How to do with systemctl and etcd's own tools what EtcdHa does not do on members that run as services.</summary>
+internal sealed class SystemdInstructions(ClusterFacts facts)
+{
+    private EtcdTopology Topology => facts.Topology;
+
+    private string Data => Word(UnixPath.Join(Topology.DataDirectory, "member"));
+
+    /// <summary>Returns the command that keeps a removed member from starting again.</summary>
+    public string Disable(EtcdMember member) => Step($"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
+
+    public string For(ChangeRequest request) => request switch
+    {
+        RestoreDataRequest restore => Restore(restore),
+        StartRequest => OnEach(request.Targets, "start"),
+        StopRequest => OnEach(request.Targets, "stop"),
+        RestartRequest => OnEach(request.Targets, "restart"),
+        UninstallRequest { OnlyMovesData: true } => Steps(request.Targets.Select(member => Step($"On {member}:", MoveDataAside(member)))),
+        UninstallRequest { EndsCluster: true } => OnEach(request.Targets, "disable --now"),
+        UninstallRequest => Steps(
+            OnEach(request.Targets, "disable --now"), "When the member is down, Remove-EtcdMember removes it from the cluster."),
+        AddMemberRequest add => Join(add.Added, []),
+        RepairMemberRequest repair => Join(repair.Repaired, repair.Targets),
+        ChangeMemberRequest change => Steps(
+            Step(
+                $"On {change.Member}, update the member list:",
+                $"{Etcdctl(change.Member)} member update {IdOf(change.Member)} --peer-urls {change.Changed.PeerUrl(Topology)}"),
+            ChangeSettings([change.Member], "Then change the name or the URLs, and issue certificates for a new address.")),
+        { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles }
+            => Steps(request.Targets.Select(Renew)),
+        { Operation: ClusterOperation.RotateCa } => "Rotate the CA with the tool that installed etcd, or migrate the cluster to hosts that "
+            + $"EtcdHa manages. The CA is {Topology.Members[0].PathOf(Topology, KubeadmCertificates.CaCertificateFile)}.",
+        { Operation: ClusterOperation.Upgrade } => Steps(
+            "Take a backup. Then install the new etcd programs with the tool that installed the old ones, on one host at a time.",
+            OnEach(request.Targets, "restart")),
+        { Operation: ClusterOperation.ConfigureClients }
+            => $"Set --etcd-servers={string.Join(',', Topology.ClientUrls())} on each API server, with the tool that installed it.",
+        { Operation: ClusterOperation.Operate } => Steps(request.Targets.Select(member => Step(
+            $"On {member}, when the other members are healthy:", Systemctl("stop", member),
+            $"etcdutl defrag --data-dir {Word(Topology.DataDirectory)}", ChangeOwner, Systemctl("start", member)))),
+        _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.Own.Count == 0) => OnEach(request.Targets, "start"),
+        _ => ChangeSettings(request.Targets, "etcd's flags are in its unit, or in the environment or configuration file that the unit names."),
+    };
+
+    private string ChangeOwner => $"chown -R --reference={Word(Topology.DataDirectory)} {Data}";
+
+    private string Systemctl(string verb, EtcdMember member) => $"systemctl {verb} {Word(UnitOf(member))}";
+
+    private string UnitOf(EtcdMember member) => member is null ? "" : "etcd";
+
+    private string Etcdctl(EtcdMember member) => $"etcdctl {ClientOptions(Topology, member)}";
+
+    private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
+
+    private string[] MoveDataAside(EtcdMember member)
+        => [Systemctl("stop", member), $"sh -c {Word($"[ ! -e {Data} ] || mv -T {Data} {Data}.$(date +%s)")}"];
+
+    private string OnEach(IEnumerable<EtcdMember> members, string verb) => Steps(members.GroupBy(member => Systemctl(verb, member))
+        .Select(same => Step($"On {string.Join(", ", same)}{(same.Count() > 1 ? ", one host at a time" : "")}:", same.Key)));
+
+    private string ChangeSettings(IReadOnlyList<EtcdMember> members, string sentence) => Steps(
+        Step($"{sentence} To find the file:", Systemctl("cat", members[0])),
+        Step($"After the edit, on {string.Join(", ", members)}, one host at a time:", "systemctl daemon-reload", Systemctl("restart", members[0])));
+
+    private string Renew(EtcdMember member)
+    {
+        string[] names = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
+        IEnumerable<string> files = names.Select(name => member.PathOf(Topology, name + ".crt")).Distinct();
+        return Step(
+            $"On {member}, replace {string.Join(" and ", files)} with the tool that issued them. Keep the SANs, and sign with the CA "
+                + $"{member.PathOf(Topology, KubeadmCertificates.CaCertificateFile)}. Then:",
+            Systemctl("restart", member));
+    }
+
+    private string Join(EtcdMember joining, IReadOnlyList<EtcdMember> replaced)
+    {
+        EtcdMember[] others = [.. Topology.Members.Except(replaced).OrderByDescending(facts.IsHealthy)];
+        if (others.Length == 0)
+        {
+            return "The cluster has no other member to copy the data from. Get-EtcdRecoveryOption shows how to restore it.";
+        }
+
+        string etcdctl = Etcdctl(others[0]);
+        return Steps(
+        [
+            .. replaced.Select(member => Step($"On {member}, if its host still exists:", MoveDataAside(member))),
+            Step(
+                $"On {others[0]}:",
+                [
+                    .. replaced.Select(member => $"{etcdctl} member remove {IdOf(member)}"),
+                    $"{etcdctl} member add {Word(joining.Name)} --peer-urls {joining.PeerUrl(Topology)}",
+                ]),
+            Step(
+                $"On {joining}, put the printed initial cluster and the state \"existing\" in etcd's settings, and then run:",
+                "systemctl daemon-reload", Systemctl("start", joining)),
+        ]);
+    }
+
+    // The new token keeps a member that misses the restore from joining the restored cluster.
+    private string Restore(RestoreDataRequest request)
+    {
+        EtcdTopology restored = Topology with { Members = [.. Topology.Members.Where(m => m.Name == (request.OnlyMember ?? m.Name))] };
+        EtcdMember[] members = [.. restored.Members.Where(request.IsTarget)];
+        string source = request.Survivor is { } survivor
+            ? $"{Data}/snap/db from {survivor}"
+            : request.SnapshotPath ?? "the snapshot";
+        string built = Word(UnixPath.Join(Topology.DataDirectory, "restored"));
+        string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId} "
+            + $"--bump-revision 1000000000 --mark-compacted{(request.Survivor is null ? "" : " --skip-hash-check")}";
+        return Steps(
+        [
+            Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", request.Targets[0])),
+            $"Copy {source} to /var/tmp/snapshot.db on {string.Join(", ", members.AsEnumerable())}.",
+            .. members.Select(member => Step(
+                $"On {member}:",
+                $"etcdutl snapshot restore /var/tmp/snapshot.db --data-dir {built} --name {Word(member.Name)} "
+                    + $"--initial-advertise-peer-urls {member.PeerUrl(Topology)} {options}",
+                MoveDataAside(member)[^1], $"mv -T {built}/member {Data}", $"rmdir {built}", ChangeOwner)),
+            Step("Then, on each of these hosts:", Systemctl("start --no-block", members[0])),
+            "Start the API servers, and refresh the topology with Import-EtcdCluster -Refresh.",
+        ]);
+    }
+}

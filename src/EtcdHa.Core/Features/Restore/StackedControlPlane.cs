@@ -1,0 +1,97 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>
+/// The Kubernetes components on the nodes of a stacked cluster. They are stopped before the data is replaced, and started when etcd is
+/// healthy again (Kubernetes documentation: "Restoring an etcd cluster"). On any other cluster, the phases have nothing to do.
+/// </summary>
+internal sealed class StackedControlPlane(ClusterContext context, RestoreState state)
+{
+    private const string Components = "the API server, the controller manager and the scheduler";
+
+    private readonly List<(string Host, EtcdHaException Error)> _failures = [];
+
+    public Phase Stop => new Phase("stop-control-plane", $"Stop {Components} on each node")
+    {
+        Preconditions = [RequireNodesAsync],
+        Pending = Change.On(Nodes, $"move their manifests to {StoppedControlPlane.Folder}, and restart the kubelet"),
+        Apply = token => context.OnHostsAsync(Nodes, (_, session, t) => StoppedControlPlane.StopAsync(session, t), token),
+        OnFailure = StartAgainAsync,
+    }.When(state.IsStacked && state.Pending.Length > 0);
+
+    /// <param name="undo">Returns the command that undoes the restore; null if there is none.</param>
+    public Phase Start(Func<string?> undo) => new Phase("start-control-plane", $"Start {Components}, and wait until the API server is ready")
+    {
+        Pending = Change.On(state.Members, "move their manifests back"),
+        Apply = token => StartAsync(undo(), token),
+    }.When(state.IsStacked);
+
+    /// <summary>The message about what the operator still has to do in Kubernetes.</summary>
+    public string Advice
+    {
+        get
+        {
+            const string Restored = "etcd was restored. The kubelets and controllers cache data from before the restore. Run 'sudo "
+                + "systemctl restart kubelet' on every worker node, and restart operators and other controllers with 'kubectl rollout "
+                + "restart'.";
+            return state.Dropped.Count == 0 ? Restored : $"{Restored}\n{KubeadmInstructions.ForgetNodes(state.Dropped)}";
+        }
+    }
+
+    // An API server on a dropped node would serve old data if its etcd ever ran again.
+    private EtcdMember[] Nodes => [.. state.Members.Union(state.ToStop)];
+
+    /// <summary>For a phase after <see cref="Stop"/> that replaces no data. The cluster may still be able to serve after its failure.</summary>
+    public Phase StartingAgainOnFailure(Phase phase) => state.IsStacked ? phase with { OnFailure = StartAgainAsync } : phase;
+
+    /// <summary>Returns the API servers on the members' nodes, inspected.</summary>
+    public Task<ApiServerHost[]> ApiServersAsync(CancellationToken cancellationToken)
+        => Task.WhenAll((state.IsStacked ? state.Members : []).Select(member => InspectAsync(member, cancellationToken)));
+
+    // The restore issues no certificate and does not configure the kubelet, so etcd must be able to start with what the node has.
+    private Task RequireNodesAsync(CancellationToken cancellationToken) => context.OnHostsAsync(
+        state.Members,
+        (member, session, token) => PeerCertificate.RequireValidAsync(session, state.Desired, member, context.Clock.GetUtcNow(), token),
+        cancellationToken);
+
+    private async Task<ApiServerHost> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        var server = new ApiServerHost(
+            await context.Hosts.OpenAsync(member, cancellationToken),
+            token => context.Ssh.Connector.ConnectAsync(context.Hosts.TargetOf(member), token), context.Settings.HealthTimeout, context.Log,
+            context.Clock);
+        await server.InspectAsync(cancellationToken);
+        return server;
+    }
+
+    private Task StartAgainAsync(CancellationToken cancellationToken)
+        => context.OnHostsAsync(Nodes, (_, session, token) => StoppedControlPlane.StartAsync(session, token), cancellationToken);
+
+    // An API server that does not become ready must not keep the restore of etcd from finishing.
+    private async Task StartAsync(string? undo, CancellationToken cancellationToken)
+    {
+        await context.OnHostsAsync(state.Members, (_, session, token) => StoppedControlPlane.StartAsync(session, token), cancellationToken);
+        foreach (ApiServerHost server in (await ApiServersAsync(cancellationToken)).Where(server => server.Found.Manifest is not null))
+        {
+            try
+            {
+                context.Events.Progress(null, $"Waiting for the API server on {server.HostName}");
+                await server.RequireReadyAsync([], cancellationToken);
+            }
+            catch (EtcdHaException e)
+            {
+                _failures.Add((server.HostName, e));
+            }
+        }
+
+        if (_failures.Count > 0)
+        {
+            context.Events.Incomplete(RestoreApiServers.Failure(state.Desired, _failures.Select(f => f.Host), _failures, undo));
+        }
+    }
+}

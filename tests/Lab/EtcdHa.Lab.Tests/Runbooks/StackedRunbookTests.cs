@@ -1,0 +1,137 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Runbooks;
+
+/// <summary>Rescues a cluster that real kubeadm has built. Each rescue ends with a working kubectl and kubeadm.</summary>
+[Collection<OwnCluster>]
+public sealed class StackedRunbookTests : IDisposable
+{
+    // What kubeadm owns on a node.
+    private const string Untouched = """
+        cd /etc/kubernetes
+        sha256sum /var/lib/kubelet/config.yaml /var/lib/kubelet/kubeadm-flags.env $(find pki -type f | sort) manifests/kube-*
+        systemctl cat kubelet
+        grep -v -e --initial-cluster manifests/etcd.yaml
+        """;
+
+    private const string Import = "Import-EtcdCluster ubuntu@10.0.0.6 -Name prod | Export-EtcdTopology ./etcd.yaml";
+
+    private readonly LabHost[] _nodes = [.. LabEnvironment.Hosts(5)];
+    private readonly RealLab _lab = RealLab.Start();
+    private readonly Workstation _workstation = new();
+
+    private LabHost First => _nodes[0];
+
+    [LabFact]
+    public void A_dead_node_a_lost_quorum_and_a_damaged_database_are_rescued()
+    {
+        Build();
+        string before = First.Root(Untouched);
+        using RunbookRun runbook = Open("rescue-stacked.md");
+        runbook.RunUntil("a node dies");
+        LabEnvironment.Lab("cut", _nodes[2].Name);
+
+        runbook.RunUntil("a new node joins");
+        First.Root(AdvisedCommand("delete node"));
+        _nodes[3].KubeadmJoin(First.Root(AdvisedCommand("--print-join-command")).Split('\n')[^1]);
+        RequireKubernetes("kept");
+
+        runbook.RunUntil("two nodes die");
+        First.Kubectl("create configmap later");
+        LabEnvironment.Lab("cut", _nodes[1].Name);
+        LabEnvironment.Lab("cut", _nodes[3].Name);
+        runbook.RunUntil("the database is damaged");
+        First.Root(AdvisedCommand("delete node"));
+        RequireKubernetes("kept", "later");
+
+        // As after a power cut, the kubelet has not reached an API server since its start. The operator has no topology yet.
+        Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
+        First.Root("kill -STOP $(pgrep -x etcd); dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=9999 conv=notrunc");
+        LabEnvironment.Lab("cut", First.Name);
+        LabEnvironment.Lab("on", First.Name);
+        First.Root("until grep -qs panic /var/log/pods/kube-system_etcd-*/etcd/*.log; do sleep 1; done", timeoutSec: 180);
+        Succeed($"Remove-Item ./etcd.yaml, ./etcd-staging -Recurse; {Import}");
+        runbook.RunToEnd();
+
+        RequireKubernetes("kept", "later");
+        Assert.Equal(before, First.Root(Untouched));
+        _nodes[4].KubeadmJoin(First);
+        Succeed("Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh | Test-EtcdClusterHealth -Wait");
+    }
+
+    [LabFact]
+    public void Three_nodes_are_rolled_back_repaired_and_reconfigured_with_the_printed_commands()
+    {
+        Build();
+        LabHost[] nodes = _nodes[..3];
+        string[] before = [.. nodes.Select(node => node.Root(Untouched))];
+        Succeed($"{Import}; Register-EtcdBackupSchedule ./etcd.yaml -Confirm:$false; Backup-EtcdCluster ./etcd.yaml ./backups");
+        First.Kubectl("delete configmap kept");
+
+        Succeed("Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod -Rollback -Confirm:$false");
+        RequireKubernetes("kept");
+
+        nodes[1].Root("rm -rf /var/lib/etcd/member; kill -KILL $(pgrep -x etcd)");
+        Succeed("Repair-EtcdMember ./etcd.yaml -Member infra1 -Confirm:$false");
+        Succeed("Restart-EtcdMember ./etcd.yaml -Member infra2 -Confirm:$false");
+        Assert.Equal(before, nodes.Select(node => node.Root(Untouched)));
+
+        const string Serial = "openssl x509 -noout -serial -in /etc/kubernetes/pki/etcd/peer.crt";
+        string serial = First.Root(Serial);
+        First.Root(string.Join('\n', CommandsInRefusalOf("Update-EtcdCertificate ./etcd.yaml")));
+        Assert.NotEqual(serial, First.Root(Serial));
+
+        // Prometheus needs etcd's metrics on the node's address.
+        string[] reconfigure = CommandsInRefusalOf("Install-EtcdCluster ./etcd.yaml");
+        First.Write(
+            "/root/editor",
+            "#!/bin/sh\nsed -i 's|^      local:|&\\n        extraArgs: [{name: listen-metrics-urls, value: \"http://0.0.0.0:2381\"}]|' $1\n");
+        First.Root($"chmod +x /root/editor; {reconfigure[0].Replace("sudo", "KUBE_EDITOR=/root/editor", StringComparison.Ordinal)}");
+        nodes[2].Root($"{reconfigure[1]}", timeoutSec: 360);
+        First.Root($"curl -fsS http://{nodes[2].Address}:2381/metrics | grep -q etcd_server_has_leader");
+        Succeed("Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh | Test-EtcdClusterHealth -Wait");
+    }
+
+    public void Dispose()
+    {
+        _workstation.Dispose();
+        _lab.Dispose();
+    }
+
+    private static string[] ShellCommands(string text)
+        => [.. text.Split('\n').Select(line => line.Trim()).Where(line => line.StartsWith("sudo ", StringComparison.Ordinal))];
+
+    private RunbookRun Open(string name) => new(name, _workstation);
+
+    private void Succeed(string script) => _workstation.Session.Run(script, TimeSpan.FromMinutes(8)).RequireNoErrors();
+
+    private string AdvisedCommand(string part) => ShellCommands(string.Join('\n', _workstation.Session.HostLines))
+        .Last(command => command.Contains(part, StringComparison.Ordinal));
+
+    private string[] CommandsInRefusalOf(string script)
+    {
+        System.Management.Automation.ErrorRecord error = _workstation.Session.Run(script).Errors[0];
+        Assert.StartsWith("ManagedByOtherTool,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        return ShellCommands(error.ErrorDetails.RecommendedAction);
+    }
+
+    private void Build()
+    {
+        First.KubeadmInitStacked();
+        _nodes[1].KubeadmJoin(First);
+        _nodes[2].KubeadmJoin(First);
+        First.Kubectl("create configmap kept");
+    }
+
+    // The lab has no pod network and no CoreDNS, which kubeadm's other checks need.
+    private void RequireKubernetes(params string[] configMaps)
+    {
+        First.Kubectl($"get configmap {string.Join(' ', configMaps)}");
+        First.Root(
+            """
+            until kubeadm upgrade plan "$(kubeadm version -o short)" \
+                --ignore-preflight-errors=CreateJob,CoreDNSUnsupportedPlugins,CoreDNSMigration,SystemVerification; do sleep 3; done
+            """,
+            timeoutSec: 180);
+    }
+}
