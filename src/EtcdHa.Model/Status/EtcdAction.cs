@@ -22,7 +22,7 @@ public sealed record EtcdAction : ICompactJson
     /// </summary>
     public string Command { get; init; } = "";
 
-    /// <summary>The name of the cmdlet in <see cref="Command"/>; empty for a manual task.</summary>
+    /// <summary>The name of the first cmdlet in <see cref="Command"/>; empty for a manual task.</summary>
     public string Cmdlet { get; init; } = "";
 
     /// <summary>

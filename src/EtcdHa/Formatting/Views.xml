@@ -360,6 +360,14 @@
     <Column As="Bytes" Align="Right">Length</Column>
     <Column Row="PathAndFindings" LocalPath="true">Path</Column>
   </Table>
+  <Table Type="EtcdSnapshotUsage" Group="GroupedBy" Wrap="true">
+    <Column As="Bytes" Align="Right">TotalSize</Column>
+    <Column Align="Right">Keys</Column>
+    <Column As="Bytes" Align="Right">Size</Column>
+    <Column Align="Right">OldRevisions</Column>
+    <Column As="Bytes" Align="Right">OldSize</Column>
+    <Column>Name</Column>
+  </Table>
   <Text Type="EtcdHealthReport">$_.Lines</Text>
   <Table Type="EtcdEndpointHealth" Wrap="true">
     <Column>Endpoint</Column>

@@ -81,6 +81,7 @@ internal static class DataFindings
         string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
         Proposal raiseQuota = commands.Apply($"Raise {EtcdQuota.Flag} in {commands.Settings}, unless you can delete unneeded keys.");
         Proposal raiseQuotaNext = raiseQuota.If(EtcdActionCondition.ProblemPersists, "If the database stays too large");
+        Proposal listUsage = Proposals.ListUsage(facts.BackupFolder).When(!facts.View.IsCorrupt);
         foreach (string alarm in alarms)
         {
             Proposal clear = commands.OnCluster(
@@ -94,7 +95,7 @@ internal static class DataFindings
             bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);
             Proposal[] proposals = alarm switch
             {
-                "NOSPACE" => [.. advice.FirstAllowed(recover, recoverLater), raiseQuotaNext],
+                "NOSPACE" => [.. advice.FirstAllowed(recover, recoverLater), raiseQuotaNext, listUsage],
                 "CORRUPT" when isConsistent => [clear],
                 _ => [],
             };
@@ -108,7 +109,7 @@ internal static class DataFindings
                 .With("MinimumFreePercent", "0").With("MinimumFree", "0");
             yield return advice.Finding(
                 DatabaseNearQuota, Warning, null, $"a database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota",
-                advice.FirstAllowed(defragment.When(inUse < QuotaWarningRatio * quota)).DefaultIfEmpty(raiseQuota));
+                advice.FirstAllowed(defragment.When(inUse < QuotaWarningRatio * quota)).DefaultIfEmpty(raiseQuota).Append(listUsage));
         }
 
         if (facts.HasQuorum && Lag(facts) is { } lag and >= MaxLag)

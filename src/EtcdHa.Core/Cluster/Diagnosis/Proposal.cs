@@ -17,6 +17,9 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     /// <summary>The arguments. A value is a string, a list of strings, a <see cref="Placeholder"/>, or true for a switch.</summary>
     public IReadOnlyList<(string Name, object Value)> Arguments { get; init; } = [];
 
+    /// <summary>The read-only command that receives the cmdlet's output, with its arguments; null if there is none.</summary>
+    public string? PipedTo { get; init; }
+
     /// <summary>The operation that the cmdlet would submit to the runner; null if the cmdlet changes no host.</summary>
     public ChangeRequest? Request { get; init; }
 
@@ -82,7 +85,8 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             return $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}";
         }
 
-        string withStagingPath = (arguments + CommandText.StagingArgument(topology, stagingPath)).Trim();
-        return CommandText.For(topology, Cmdlet, withStagingPath);
+        string withStagingPath = isDefault ? arguments : $"{arguments} -StagingPath {CommandText.Quote(stagingPath)}".Trim();
+        string command = CommandText.For(topology, Cmdlet, withStagingPath);
+        return PipedTo is null ? command : $"{command} | {PipedTo}";
     }
 }

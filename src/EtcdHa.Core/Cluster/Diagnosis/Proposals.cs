@@ -82,6 +82,15 @@ internal sealed class Proposals(ClusterFacts facts)
     public Proposal ScheduleBackups(string description)
         => OnCluster(description, "Register-EtcdBackupSchedule", ClusterOperation.ScheduleBackups);
 
+    /// <summary>Returns the command that lists what fills the database. It also works during a NOSPACE alarm.</summary>
+    /// <param name="backupFolder">Null if the operator has not named a folder.</param>
+    public static Proposal ListUsage(string? backupFolder)
+        => new("To find unneeded keys, take a backup and list its size by resource type and namespace.", "Backup-EtcdCluster")
+        {
+            Arguments = [("Path", backupFolder ?? "./backups")],
+            PipedTo = "Test-EtcdSnapshot -Usage",
+        };
+
     public Proposal UpgradeToTopology() => OnCluster("Upgrade the cluster to the topology's version.", "Update-EtcdCluster", Upgrade)
         .With("EtcdVersion", $"{EtcdImage.VersionIn(EtcdImage.For(Topology))}");
 

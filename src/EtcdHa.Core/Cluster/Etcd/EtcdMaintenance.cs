@@ -1,7 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
 using Etcdserverpb;
-using Google.Protobuf;
 using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Etcd;
@@ -45,38 +44,6 @@ internal static class EtcdMaintenance
             LeaseGrantResponse lease = await connection.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 5 }, cancellationToken: limit);
             await connection.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease.ID }, cancellationToken: limit);
             return lease.Header.Revision;
-        });
-
-    /// <summary>Counts the keys by their first two path segments, such as <c>/registry/events</c>. The largest group comes first.</summary>
-    public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
-        EtcdError.DatabaseSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
-        {
-            // Kubernetes uses about 100 prefixes. A database above this limit is not organized by prefix, so the counts are useless.
-            const int Most = 1000;
-            List<(string Prefix, long Keys)> found = [];
-            ByteString all = ByteString.CopyFrom(0);
-            ByteString from = all;
-            while (found.Count < Most && await FirstAsync() is { } key)
-            {
-                string text = key.ToStringUtf8();
-                int firstSegmentEnd = text.IndexOf('/', Math.Min(text.Length, 1));
-                int end = text.IndexOf('/', Math.Min(text.Length, firstSegmentEnd + 1));
-                string prefix = end > 0 ? text[..end] : text;
-
-                // To skip all keys under "prefix/", continue at "prefix0", because '0' sorts directly after '/'. To skip a key without a
-                // prefix, append a zero byte.
-                from = end > 0 ? ByteString.CopyFromUtf8(prefix + "0") : ByteString.CopyFrom([.. key.Span, 0]);
-                var count = new RangeRequest { Key = key, RangeEnd = from, CountOnly = true, Serializable = true };
-                found.Add((prefix, (await connection.Kv.RangeAsync(count, cancellationToken: limit)).Count));
-            }
-
-            return [.. found.OrderByDescending(f => f.Keys)];
-
-            async Task<ByteString?> FirstAsync()
-            {
-                var request = new RangeRequest { Key = from, RangeEnd = all, Limit = 1, KeysOnly = true, Serializable = true };
-                return (await connection.Kv.RangeAsync(request, cancellationToken: limit)).Kvs is [var first, ..] ? first.Key : null;
-            }
         });
 
     public static EtcdCall<bool> Disarm(string memberId, EtcdAlarmKind alarm) => new(

@@ -92,6 +92,22 @@ internal sealed class KeyHistory
         return keys;
     }
 
+    /// <summary>Adds up the current and the old versions of all keys.</summary>
+    /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
+    public KeyUsage Usage()
+    {
+        var usage = new KeyUsage();
+        Read((number, revision, record) =>
+        {
+            var entry = new EtcdEntry(revision, record);
+            if (!entry.Key.IsEmpty)
+            {
+                usage.Add(entry.Key, revision.Length + record.Length, _outdated[number]);
+            }
+        });
+        return usage;
+    }
+
     // Fills a hash table of two parallel arrays. "newest" holds the position of each key's newest version, or -1 if the key was deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {

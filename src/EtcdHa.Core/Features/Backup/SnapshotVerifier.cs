@@ -18,6 +18,28 @@ internal static class SnapshotVerifier
         return file.Read(cancellationToken);
     }
 
+    /// <summary>Verifies a snapshot file, and lists its keys and bytes by resource type and by namespace.</summary>
+    /// <exception cref="EtcdStagingException"><c>SnapshotInvalid</c>. See also <see cref="OpenSnapshot.Of"/>.</exception>
+    public static IReadOnlyList<EtcdSnapshotUsage> ReadUsage(string path, CancellationToken cancellationToken)
+    {
+        using var file = OpenSnapshot.Of(path, cancellationToken);
+        EtcdSnapshot snapshot = file.Read(cancellationToken);
+        if (snapshot.Integrity == EtcdSnapshotIntegrity.Invalid)
+        {
+            throw new EtcdStagingException(EtcdError.SnapshotInvalid, path, string.Join("; ", snapshot.Findings));
+        }
+
+        try
+        {
+            return new KeyHistory(file.Content, RevisionOf(snapshot), snapshot.Entries ?? 0, cancellationToken).Usage().Rows(path);
+        }
+        catch (SnapshotDamageException e)
+        {
+            // The file has changed since it was verified, as the database of a running member does.
+            throw new EtcdStagingException(e, EtcdError.SnapshotInvalid, path, e.Message);
+        }
+    }
+
     /// <summary>Compares a snapshot's data with the data that each healthy member had at the snapshot's revision.</summary>
     /// <param name="warn">Receives a warning if some members, but fewer than half, have data that differs from the snapshot.</param>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>.</exception>

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
@@ -61,7 +62,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
                 await DataComparison.RequireSameAsync(context.Etcd, view, cancellationToken);
                 break;
             case EtcdAlarmKind.NoSpace:
-                await RequireBelowQuotaAsync(view, cancellationToken);
+                RequireBelowQuota(view);
                 break;
             default:
                 throw new EtcdClusterException(EtcdError.AlarmDisarmFailed, context.Topology, $"the alarm type {alarm} is unknown");
@@ -80,28 +81,12 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
 
         if (left.FirstOrDefault(l => l.Alarm == alarm) is { } again)
         {
-            string why = $"{again} was raised again{await DescribeLargestPrefixesAsync(view, cancellationToken)}";
+            string why = $"{again} was raised again";
             throw new EtcdClusterException(EtcdError.AlarmDisarmFailed, context.Topology, why) { Subject = context.Topology };
         }
     }
 
-    // The prefixes with the most keys show the operator what fills the database.
-    private async Task<string> DescribeLargestPrefixesAsync(ClusterView view, CancellationToken cancellationToken)
-    {
-        try
-        {
-            IReadOnlyList<(string Prefix, long Keys)> all =
-                await context.Etcd.CallAsync(context.Topology, EndpointOf(view), EtcdMaintenance.Prefixes, cancellationToken);
-            return "; prefixes with the most keys: "
-                + string.Join(", ", all.Take(3).Select(p => FormattableString.Invariant($"{p.Prefix} ({p.Keys})")));
-        }
-        catch (EtcdClusterException)
-        {
-            return "";
-        }
-    }
-
-    private async Task RequireBelowQuotaAsync(ClusterView view, CancellationToken cancellationToken)
+    private void RequireBelowQuota(ClusterView view)
     {
         if (view.Quorum.Members.FirstOrDefault(m => m.Member is null) is { } other)
         {
@@ -120,8 +105,8 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         {
             string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
                 + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", quota unknown")));
-            found += await DescribeLargestPrefixesAsync(view, cancellationToken);
-            throw new EtcdClusterException(EtcdError.DatabaseQuotaExceeded, context.Topology, found) { Subject = context.Topology };
+            string listUsage = Proposals.ListUsage(backupFolder: null).ToAction(context.Topology, context.StagingPath).Command;
+            throw new EtcdClusterException(EtcdError.DatabaseQuotaExceeded, context.Topology, found, listUsage);
         }
     }
 

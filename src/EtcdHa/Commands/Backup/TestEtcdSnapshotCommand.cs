@@ -26,6 +26,9 @@ namespace EtcdHa.Commands;
 /// etcd.</para>
 /// <para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in
 /// /var/lib on the host: twice the snapshot size plus 1 GiB. The host also needs ctr, podman or docker.</para>
+/// <para>With -Usage, the cmdlet instead lists what fills the database: the keys and bytes of each Kubernetes resource type, and then of
+/// each namespace, largest first. Size is the current data, which you must delete to free its space. OldSize is the old revisions, which a
+/// compaction removes. Keys outside /registry are grouped by their first path segment. No values and no object names are shown.</para>
 /// <para>Use Format-List to see all details of a snapshot, such as its members, alarms and versions. The details include the hashes that
 /// "etcdctl snapshot status" and "etcdctl endpoint hashkv" report.</para>
 /// <para>See about_EtcdHa_Backup.</para>
@@ -46,18 +49,25 @@ namespace EtcdHa.Commands;
 /// <para>The HasSameData property is true if the temporary etcd returned the same data as the snapshot file contains.</para>
 /// </example>
 /// <example>
+/// <summary>Find out what fills the database</summary>
+/// <code>Backup-EtcdCluster ./etcd.yaml ./backups | Test-EtcdSnapshot -Usage</code>
+/// <para>The list is computed on the workstation. The command also works while the NOSPACE alarm is active.</para>
+/// </example>
+/// <example>
 /// <summary>Fail a script if a snapshot is not valid</summary>
 /// <code>if (-not (Test-EtcdSnapshot ./backups/*.db -Quiet)) { exit 1 }</code>
 /// <para>With -Quiet, the cmdlet returns $true if every file passes the integrity check.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdSnapshot", SupportsShouldProcess = true, DefaultParameterSetName = ByPath)]
-[OutputType(typeof(EtcdSnapshot), typeof(bool))]
+[OutputType(typeof(EtcdSnapshot), typeof(EtcdSnapshotUsage), typeof(bool))]
 public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 {
     private const string ByPath = "Path";
     private const string ByLiteralPath = "LiteralPath";
     private const string ByPathWithCluster = "PathWithCluster";
     private const string ByLiteralPathWithCluster = "LiteralPathWithCluster";
+    private const string ByPathWithUsage = "PathWithUsage";
+    private const string ByLiteralPathWithUsage = "LiteralPathWithUsage";
     private const int ThrottleLimit = 32;
 
     private readonly List<string> _files = [];
@@ -68,6 +78,8 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByPath)]
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = ByPathWithCluster)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
+        ParameterSetName = ByPathWithUsage)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
@@ -75,6 +87,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     /// <summary>The paths of the snapshot files. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPathWithCluster)]
+    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPathWithUsage)]
     [Alias("PSPath")]
     [ValidateNotNullOrEmpty]
     public string[] LiteralPath { get; set; } = [];
@@ -110,8 +123,17 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     /// snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With
     /// -Boot, the value is $true only if the temporary etcd that is started from each snapshot also returns that snapshot's data.
     /// </summary>
-    [Parameter]
+    [Parameter(ParameterSetName = ByPath), Parameter(ParameterSetName = ByLiteralPath)]
+    [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster)]
     public SwitchParameter Quiet { get; set; }
+
+    /// <summary>
+    /// Lists the keys and bytes in each snapshot by Kubernetes resource type and by namespace, largest first. A damaged snapshot is an
+    /// error.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = ByPathWithUsage)]
+    [Parameter(Mandatory = true, ParameterSetName = ByLiteralPathWithUsage)]
+    public SwitchParameter Usage { get; set; }
 
     private bool Boots => Boot || BootMember is not null;
 
@@ -119,7 +141,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     protected override void ProcessRecord()
     {
         this.RequireValid(Topology);
-        bool literal = ParameterSetName is ByLiteralPath or ByLiteralPathWithCluster;
+        bool literal = ParameterSetName is ByLiteralPath or ByLiteralPathWithCluster or ByLiteralPathWithUsage;
         foreach (string path in literal ? LiteralPath : Path)
         {
             int before = _files.Count;
@@ -151,7 +173,11 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 
     private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
-        if (Topology is null)
+        if (Usage)
+        {
+            await ListUsageAsync(pipeline, cancellationToken);
+        }
+        else if (Topology is null)
         {
             await TestAsync(pipeline, Task.FromResult, null, cancellationToken);
         }
@@ -216,6 +242,22 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 }
             });
             _isVerified &= isVerified;
+        }
+    }
+
+    private async Task ListUsageAsync(IPipeline pipeline, CancellationToken cancellationToken)
+    {
+        foreach (string path in _files)
+        {
+            await pipeline.AttemptAsync(path, () =>
+            {
+                foreach (EtcdSnapshotUsage row in SnapshotVerifier.ReadUsage(path, cancellationToken))
+                {
+                    pipeline.WriteObject(row);
+                }
+
+                return Task.CompletedTask;
+            });
         }
     }
 

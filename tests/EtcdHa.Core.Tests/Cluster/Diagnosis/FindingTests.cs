@@ -162,6 +162,20 @@ public sealed class FindingTests
         Assert.Equal(DatabaseNearQuota, Problem(facts, Degraded).Id);
     }
 
+    [Theory]
+    [InlineData(AlarmActive)]
+    [InlineData(DatabaseNearQuota)]
+    public void The_last_action_for_a_full_database_lists_what_fills_it(EtcdFindingId id)
+    {
+        ClusterFacts facts = WithHealth(
+            Healthy, health => id == AlarmActive ? health with { Alarms = ["NOSPACE"] } : health with { DbSize = 900, DbSizeQuota = 1000 });
+
+        IReadOnlyList<EtcdAction> actions = ClusterDiagnosis.Of(facts with { BackupFolder = "/b" }).Single(f => f.Id == id).Actions;
+
+        Assert.True(actions.Count > 1);
+        Assert.Equal($"Backup-EtcdCluster '{facts.Topology.Path}' -Path '/b' | Test-EtcdSnapshot -Usage", actions[^1].Command);
+    }
+
     [Fact]
     public void An_alarm_that_cannot_be_cleared_yet_says_what_must_happen_first()
     {

@@ -73,7 +73,7 @@ public sealed class EtcdMaintenanceTests
     }
 
     [Fact]
-    public async Task Fault78_A_database_that_stays_full_keeps_its_alarm_and_its_largest_key_prefixes_are_reported()
+    public async Task Fault78_A_database_that_stays_full_keeps_its_alarm_and_a_snapshot_shows_what_fills_it()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
         EtcdTopology topology = cluster.Topology;
@@ -96,8 +96,14 @@ public sealed class EtcdMaintenanceTests
             }
 
             Assert.Equal("DatabaseQuotaExceeded", still.ErrorId);
-            Assert.Matches(@": /registry/events \([0-9]{2}\), /registry/pods \(1\)", still.Message);
+            Assert.EndsWith("| Test-EtcdSnapshot -Usage", still.RecommendedAction, StringComparison.Ordinal);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
+
+            string path = Path.Combine(cluster.StagingPath, "full.db");
+            await SnapshotDownload.SaveAsync(health, topology, topology.Members[0], path, null, Token);
+            IReadOnlyList<EtcdSnapshotUsage> usage = SnapshotVerifier.ReadUsage(path, Token);
+            Assert.True(usage[0] is { Name: "events", Keys: >= 10 and < 100, Size: > Quota / 2 });
+            Assert.Contains(usage, row => row is { Name: "pods", Keys: 1 });
         });
     }
 

@@ -35,6 +35,33 @@ public sealed class TestEtcdSnapshotTests : CommandTest
         Assert.Equal([false], Session.Invoke("Test-EtcdSnapshot good.db, missing.db -Quiet").As<bool>());
     }
 
+    [Theory]
+    [InlineData("Test-EtcdSnapshot good.db -Usage")]
+    [InlineData("Test-EtcdSnapshot -LiteralPath copied.db -Usage")]
+    [InlineData("Get-Item good.db | Test-EtcdSnapshot -Usage")]
+    [InlineData("$backup | Test-EtcdSnapshot -Usage")]
+    public void Usage_lists_resource_types_and_then_namespaces(string script)
+    {
+        EtcdBackup backup = new()
+        {
+            Path = Folder["good.db"],
+            Cluster = "prod",
+            Time = DateTimeOffset.UnixEpoch,
+            Source = "infra0",
+            Snapshot = One<EtcdSnapshot>("Test-EtcdSnapshot good.db"),
+        };
+        Session.Runspace.SessionStateProxy.SetVariable("backup", backup);
+
+        EtcdSnapshotUsage[] rows = All<EtcdSnapshotUsage>(script);
+
+        Assert.Equal([EtcdSnapshotGrouping.Resource, EtcdSnapshotGrouping.Namespace], rows.Select(row => row.GroupedBy).Distinct());
+        Assert.Contains(rows, row => row.Name == "pods");
+    }
+
+    [Fact]
+    public void Usage_of_a_damaged_snapshot_is_an_error()
+        => Refusal("Test-EtcdSnapshot text.db -Usage", "SnapshotInvalid", "TestEtcdSnapshot");
+
     [Fact]
     public void Boot_requires_a_topology_and_one_of_its_members()
     {

@@ -45,6 +45,8 @@ public sealed class SurfaceTests : CommandTest
     [InlineData("Import-EtcdCluster", "KubernetesVersion", "Refresh")]
     [InlineData("Clear-EtcdAlarm", "Recover", "AcceptDataLoss")]
     [InlineData("Remove-EtcdMember", "Member", "MemberId")]
+    [InlineData("Test-EtcdSnapshot", "Usage", "Quiet")]
+    [InlineData("Test-EtcdSnapshot", "Usage", "Topology")]
     public void A_parameter_cannot_be_combined_with_one_that_would_disable_it(string cmdlet, string parameter, string other)
         => Assert.All(SetsWith(cmdlet, parameter), set => Assert.DoesNotContain(set.Parameters, p => p.Name == other));
 
