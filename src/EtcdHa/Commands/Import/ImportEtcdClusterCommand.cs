@@ -31,9 +31,9 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys
 /// are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA
 /// key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</para>
-/// <para>Stacked etcd (etcd that kubeadm runs on the control plane nodes) and etcd that runs as a systemd service are imported read-only.
-/// You can then check the status and the certificates, take backups, compare the data and defragment online. Other cmdlets refuse to run.
-/// The cmdlet refuses a cluster that does not use TLS.</para>
+/// <para>Stacked etcd (etcd that kubeadm runs on the control plane nodes) and etcd that runs as a systemd service stay with their tool.
+/// It keeps the flags, the certificates and the version, and a cmdlet that would change them prints that tool's commands instead. See
+/// about_EtcdHa_RescueStackedCluster. The cmdlet refuses a cluster that does not use TLS.</para>
 /// <para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example,
 /// after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</para>
 /// <para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments
