@@ -23,6 +23,17 @@ internal static class ControlPlaneRules
         ControlPlane = [.. topology.ControlPlaneHosts().Concat(hosts).GroupBy(h => Endpoint(h, topology)).Select(same => same.Last())],
     };
 
+    /// <summary>Removes a member's host from the control plane hosts of a stacked cluster. Any other topology is unchanged.</summary>
+    public static EtcdTopology WithoutStackedNode(this EtcdTopology topology, EtcdMember member)
+    {
+        if (topology.ManagedBy != EtcdManager.Kubeadm || topology.FindControlPlaneHost(member.SshTargetOrDefault()) is not { } node)
+        {
+            return topology;
+        }
+
+        return topology with { ControlPlane = [.. topology.ControlPlaneHosts().Where(host => host != node)] };
+    }
+
     public static EtcdSshTarget? FindControlPlaneHost(this EtcdTopology topology, EtcdSshTarget target)
         => topology.ControlPlaneHosts().FirstOrDefault(listed => Endpoint(listed, topology) == Endpoint(target, topology));
 

@@ -12,8 +12,10 @@ internal static class TopologyChanges
         EtcdMember? old = file.Members.FirstOrDefault(m => m.Name == changed.Name)
             ?? file.Members.FirstOrDefault(m => m.Address == changed.Address);
         EtcdMember? now = old is null ? null : old.At(changed.Address) with { Name = changed.Name, SshTarget = changed.SshTarget };
+        bool isRemoved = !desired.Members.Any(m => m.Name == changed.Name);
         return file with
         {
+            ControlPlane = isRemoved ? file.WithoutStackedNode(changed).ControlPlane : file.ControlPlane,
             ClusterId = desired.ClusterId ?? file.ClusterId,
             ClusterUid = desired.ClusterUid ?? file.ClusterUid,
             CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
@@ -66,6 +68,7 @@ internal static class TopologyChanges
         ClusterId = refreshed.ClusterId,
         ClusterUid = refreshed.ClusterUid,
         CaKeyHost = refreshed.CaKeyHost,
+        ControlPlane = file.ManagedBy == EtcdManager.Kubeadm ? refreshed.ControlPlane : file.ControlPlane,
         BackupSchedule = refreshed.BackupSchedule,
         InitialClusterToken = refreshed.InitialClusterToken,
         IsTokenGenerated = refreshed.IsTokenGenerated,

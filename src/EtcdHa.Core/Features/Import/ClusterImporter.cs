@@ -123,6 +123,13 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
         {
             topology = topology with { Unmanaged = await UnmanagedAsync(topology, own, cancellationToken) };
         }
+        else if (topology.ManagedBy == EtcdManager.Kubeadm)
+        {
+            // kubeadm has one certificates directory for etcd and the API server.
+            topology = WithApiServers(
+                topology with { ControlPlane = Given.ControlPlane, ControlPlaneCertificatesDirectory = topology.CertificatesDirectory },
+                members);
+        }
 
         _warnings.InsertRange(0, FirstTopology.WarningsAbout(topology, own));
         return Result(topology, ca, members, own);
@@ -176,9 +183,42 @@ internal sealed class ClusterImporter(ClusterContext context, IEtcdHealthClient 
             throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, context.StagingPath, staged, Given);
         }
 
+        if (topology.ManagedBy == EtcdManager.Kubeadm)
+        {
+            topology = WithApiServers(WithoutFormerNodes(topology), members);
+        }
+
         _warnings.AddRange(members.Where(m => m.Host is null).Select(
             m => $"The settings and certificates of member {m.Entry.Name} were not refreshed from its host. Reason: {Describe(m.Via)}."));
         return Result(TopologyRules.Validate(topology).Topology, ca, members, own);
+    }
+
+    // A host that is already listed keeps its SSH settings.
+    private static EtcdTopology WithApiServers(EtcdTopology topology, FoundMember[] members)
+    {
+        EtcdSshTarget[] unlisted =
+        [
+            .. topology.Members.Where(member => members.Any(m => m.Entry.Name == member.Name && m.Host is { HasApiServer: true }))
+                .Select(member => member.SshTargetOrDefault()).Where(target => topology.FindControlPlaneHost(target) is null),
+        ];
+        return unlisted.Length == 0 ? topology : topology.WithControlPlaneHosts(unlisted);
+    }
+
+    // A host that has lost its member stays listed if it still has an API server, as it does in a migration.
+    private EtcdTopology WithoutFormerNodes(EtcdTopology refreshed)
+    {
+        EtcdTopology topology = refreshed with { ControlPlane = TopologyStore.WithSettings(Given, context.StagingPath).ControlPlane };
+        foreach (EtcdMember former in Given.Members.Where(old => refreshed.Members.All(m => m.Address != old.Address)))
+        {
+            bool hasApiServer = _survey.HostAt(former.Address) is { HasApiServer: true };
+            if (!hasApiServer && topology.FindControlPlaneHost(former.SshTargetOrDefault()) is { } listed)
+            {
+                _warnings.Add($"{listed} was removed from controlPlane, because it has no member, and no API server was found on it.");
+                topology = topology.WithoutStackedNode(former);
+            }
+        }
+
+        return topology;
     }
 
     private ClusterIdentity IdentityWithStaged(EtcdTopology stale, EtcdTopology staged)

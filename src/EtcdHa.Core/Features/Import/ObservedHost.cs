@@ -53,11 +53,17 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
         """;
 
+    private static readonly HostQuery<bool> ApiServerQuery = new(
+        $"[ ! -e {HostApiServer.Path} ] || echo 'has-api-server|yes'", answer => answer.Value("has-api-server") is not null);
+
     public string? Name => Settings["name"];
 
     public string? PeerUrl => Settings["initial-advertise-peer-urls"]?.Split(',')[0];
 
     public bool IsEtcdRunning { get; init; }
+
+    /// <summary>Whether the host has the manifest of an API server. The API server may be down.</summary>
+    public bool HasApiServer { get; init; }
 
     /// <summary>Null if the host has no readable etcd data.</summary>
     public string? ClusterId { get; init; }
@@ -151,10 +157,16 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     public static async Task<ObservedHost> InspectAsync(
         HostSession session, EtcdTopology topology, EtcdMember via, CancellationToken cancellationToken)
     {
-        InspectedHost inspected = await session.QueryAsync(InspectedHost.Query(topology, via), cancellationToken);
+        HostQuery<InspectedHost> query = InspectedHost.Query(topology, via);
+        HostAnswer answer = await session.QueryAsync([query, ApiServerQuery], cancellationToken);
+        InspectedHost inspected = answer.Of(query);
         string ca = via.PathOf(topology, KubeadmCertificates.CaCertificateFile);
         ObservedHost host = Of(inspected, inspected.Etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={ca}"], [], []));
-        return host with { Certificates = await host.CertificatesAsync(session, cancellationToken) };
+        return host with
+        {
+            HasApiServer = answer.Of(ApiServerQuery),
+            Certificates = await host.CertificatesAsync(session, cancellationToken),
+        };
     }
 
     /// <summary>Finds the etcd on a host, whatever its paths and ports are, and the tool that manages it.</summary>
@@ -178,7 +190,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(host.WithDataDirectory, member);
         HostQuery<AppliedSettings> applied = AppliedSettings.Query(Unknown, member);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([KubeletOptions.DefaultConfigPath]);
-        answer = await session.QueryAsync([data, applied, texts], cancellationToken);
+        answer = await session.QueryAsync([data, applied, texts, ApiServerQuery], cancellationToken);
         string? kubelet = host.Service is null ? answer.Of(texts).GetValueOrDefault(KubeletOptions.DefaultConfigPath) : null;
         WalMetadata? ids = answer.Of(data).Metadata;
         return host with
@@ -186,6 +198,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             ClusterId = ids is null ? null : EtcdIds.Hex(ids.Value.ClusterId),
             MemberId = ids is null ? null : EtcdIds.Hex(ids.Value.MemberId),
             AppliedSettings = answer.Of(applied),
+            HasApiServer = answer.Of(ApiServerQuery),
             KubeletSetting = kubelet is null ? null : KubeletFields.SettingsIn(kubelet),
             Certificates = await host.CertificatesAsync(session, cancellationToken),
         };

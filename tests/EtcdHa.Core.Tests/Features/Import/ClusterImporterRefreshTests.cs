@@ -48,6 +48,23 @@ public sealed class ClusterImporterRefreshTests
             (refreshed.ClusterId, refreshed.InitialClusterToken, refreshed.CaKeyHost));
     }
 
+    [Fact]
+    public async Task A_refresh_of_a_stacked_cluster_lists_a_new_node_and_keeps_a_host_that_the_operator_has_listed()
+    {
+        await using TestCluster cluster = await BuiltAsync();
+        cluster["infra1"].Write(HostApiServer.Path, "");
+        EtcdTopology stale = cluster.Topology with
+        {
+            ManagedBy = EtcdManager.Kubeadm,
+            Members = [cluster.Member],
+            ControlPlane = [new EtcdSshTarget("10.0.0.6"), new EtcdSshTarget("10.0.0.20")],
+        };
+
+        EtcdTopology file = stale.WithHostStateOf(await RefreshAsync(cluster, stale));
+
+        Assert.Equal(["10.0.0.6", "10.0.0.20", "10.0.0.7"], file.ControlPlaneHosts().Select(host => host.HostName));
+    }
+
     private static async Task<TestCluster> BuiltAsync()
     {
         TestCluster cluster = await TestCluster.CreateAsync(2);

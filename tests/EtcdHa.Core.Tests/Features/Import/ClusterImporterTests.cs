@@ -106,6 +106,18 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
+    public async Task A_stacked_import_lists_the_hosts_that_have_the_manifest_of_an_API_server()
+    {
+        await using TestCluster cluster = await BuiltAsync(3);
+        cluster["infra0"].Write(ApiServer, "    - --etcd-servers=https://127.0.0.1:2379\n");
+        cluster["infra2"].Write(ApiServer, "    - --etcd-servers=https://127.0.0.1:2379\n");
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+
+        Assert.Equal(["10.0.0.6", "10.0.0.8"], found.Topology.ControlPlaneHosts().Select(host => host.HostName));
+    }
+
+    [Fact]
     public async Task The_settings_of_a_service_are_imported_or_named_in_a_warning()
     {
         await using TestCluster cluster = await BuiltAsync(1);

@@ -221,6 +221,16 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         using OperatorFolder folder = cluster.Import("");
 
         RequireReadOnly(folder, "kubeadm");
+        Assert.Equal(["10.0.0.6", "10.0.0.7", "10.0.0.8"], ControlPlane());
+
+        // A node leaves, as with 'kubeadm reset'.
+        cluster.Hosts[0].Ctl(
+            "for try in $(seq 30); do ctl member remove $(ctl member list | grep infra2, | cut -d, -f1) && exit 0; sleep 1; done; exit 1");
+        cluster.Hosts[2].Root("rm /etc/kubernetes/manifests/*.yaml; while pgrep -x etcd; do sleep 0.1; done");
+        folder.Succeed("T | Import-EtcdCluster -Refresh");
+        Assert.Equal(["10.0.0.6", "10.0.0.7"], ControlPlane());
+
+        string[] ControlPlane() => [.. folder.Succeed("(T).ControlPlane.HostName | Sort-Object").As<string>()];
     }
 
     [LabFact]
