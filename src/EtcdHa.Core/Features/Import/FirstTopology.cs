@@ -23,6 +23,7 @@ internal static partial class FirstTopology
     {
         ObservedHost[] found = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
         string serviceImage = ServiceImage(found, etcdVersion);
+        string dataDirectory = SharedDataDirectory(found) ?? EtcdTopology.DefaultDataDirectory;
         ObservedSettings settings = Settings(kubernetesVersion, found, start) with
         {
             EtcdVersion = etcdVersion,
@@ -30,7 +31,7 @@ internal static partial class FirstTopology
             AbsentMembers = [.. members.Where(m => m.Host is null).Select(m => (m.Entry.Name, m.Entry.PeerUrls[0]))],
         };
         ValidatedTopology read = ManifestImport.Read(
-            [.. members.Where(m => m.Host is not null).Select(m => Member(m.Entry, m.Host!, serviceImage))], settings);
+            [.. members.Where(m => m.Host is not null).Select(m => Member(m.Entry, m.Host!, serviceImage, dataDirectory))], settings);
         string config = start.KubeadmConfig ?? "";
         EtcdTopology topology = read.Topology with
         {
@@ -100,6 +101,13 @@ internal static partial class FirstTopology
                 ImageTag = etcdVersion is null ? null : $"{etcdVersion}-0",
             });
 
+    // Null if the services have different data directories, as with etcd's default, which contains the member's name.
+    private static string? SharedDataDirectory(ObservedHost[] found)
+    {
+        string?[] directories = [.. found.Where(host => host.Service is not null).Select(host => host.ServiceDataDirectory).Distinct()];
+        return directories.Length == 1 ? directories[0] : null;
+    }
+
     private static IEnumerable<string> Assumptions(EtcdTopology topology, ObservedHost[] found, ObservedSettings settings)
     {
         string version = topology.KubernetesVersion;
@@ -109,7 +117,15 @@ internal static partial class FirstTopology
                 + "the cluster again with -KubernetesVersion.";
         }
 
-        foreach (IGrouping<string, ObservedHost> same in found.Where(host => host.Service is not null)
+        ObservedHost[] services = [.. found.Where(host => host.Service is not null)];
+        if (services.Length > 0 && SharedDataDirectory(found) is null)
+        {
+            string directories = string.Join(", ", services.Select(host => $"{host.Name}: {host.ServiceDataDirectory ?? "unknown"}"));
+            yield return $"The topology does not describe the members' data directories ({directories}), because it has only one for all "
+                + "members. The status and backups work, but EtcdHa does not inspect the files in these directories.";
+        }
+
+        foreach (IGrouping<string, ObservedHost> same in services
             .GroupBy(host => string.Join(", ", host.Service!.Partition(EtcdImage.For(topology)).LeftOut)).Where(g => g.Key.Length > 0))
         {
             yield return $"These etcd settings of {string.Join(", ", same.Select(host => host.Name))} were not imported, because they "
@@ -135,9 +151,9 @@ internal static partial class FirstTopology
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    private static ObservedMember Member(EtcdClusterMember entry, ObservedHost host, string serviceImage) => new(
+    private static ObservedMember Member(EtcdClusterMember entry, ObservedHost host, string serviceImage, string dataDirectory) => new(
         $"{host.HostName}:{(host.Manifest.Length > 0 ? MemberSteps.ManifestPath : "etcd")}", entry.Name, entry.PeerUrls,
-        entry.ClientUrls, host.ManifestOrEquivalent(serviceImage))
+        entry.ClientUrls, host.ManifestOrEquivalent(serviceImage, dataDirectory))
     {
         Settings = host.Settings,
         ServerCertSans = host.SansOf(KubeadmCertificates.ServerName),

@@ -129,6 +129,9 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     /// <summary>All settings of an etcd that runs as a service; null for a static pod.</summary>
     public ServiceSettings? Service { get; init; }
 
+    /// <summary>The host's path of a service's data directory; null for a static pod, or if the path could not be determined.</summary>
+    public string? ServiceDataDirectory { get; init; }
+
     /// <summary>The URLs at which the member may be reachable: those that it advertises, and then those that it listens on.</summary>
     /// <exception cref="EtcdHostException"><c>EtcdTlsDisabled</c>: etcd has no https client URL.</exception>
     public IReadOnlyList<MemberUrl> ClientUrls
@@ -216,15 +219,17 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     /// <summary>Returns the host's manifest. For a service, returns a manifest that would run etcd with the same settings.</summary>
     /// <param name="image">The image that stands for the etcd program of a service.</param>
-    public string ManifestOrEquivalent(string image)
+    /// <param name="dataDirectory">Replaces the data directory of a service, because a topology has one for all members.</param>
+    public string ManifestOrEquivalent(string image, string dataDirectory)
     {
         if (Service is null)
         {
             return Manifest;
         }
 
-        IEnumerable<EtcdNameValue> flags = ServiceSettings.MemberFlags.Where(flag => Settings[flag] is not null)
-            .Select(flag => new EtcdNameValue(flag, Settings[flag]!)).Concat(Service.Partition(image).Portable);
+        IEnumerable<EtcdNameValue> flags = ServiceSettings.MemberFlags.Where(flag => flag != "data-dir" && Settings[flag] is not null)
+            .Select(flag => new EtcdNameValue(flag, Settings[flag]!)).Append(new EtcdNameValue("data-dir", dataDirectory))
+            .Concat(Service.Partition(image).Portable);
         string command = string.Join(", ", flags.Select(flag => YamlText.Quoted($"--{flag.Name}={flag.Value}")));
         return $$"""
             spec:
@@ -312,7 +317,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             throw NotRunning(session);
         }
 
-        return Of(host with { KubeadmConfig = null }, etcd.Settings) with
+        ObservedHost service = Of(host with { KubeadmConfig = null }, etcd.Settings) with
         {
             IsEtcdRunning = true,
             ManagedBy = EtcdManager.Systemd,
@@ -321,7 +326,23 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             Evidence = Array.Find(units, u => u[0] == $"{etcd.Id}") is [_, { Length: > 0 } unit] ? unit
                 : $"etcd runs, but {MemberSteps.ManifestPath} does not exist",
         };
+        string directory = service.WithDataDirectory.DataDirectory;
+        bool isRelative = directory.StartsWith("/proc/", StringComparison.Ordinal);
+        return service with
+        {
+            ServiceDataDirectory = isRelative ? await session.QueryAsync(RealPathOf(directory), cancellationToken) : directory,
+        };
     }
+
+    // In a container, the link to the working directory has a path that means another directory on the host. The result is then null.
+    private static HostQuery<string?> RealPathOf(string directory) => new(
+        $"""
+        given={PosixShell.Quote(directory)}
+        real=$(readlink -f -- "$given") || real=
+        # shellcheck disable=SC3013
+        if [ "$real" -ef "$given" ]; then printf 'real-path|%s\n' "$real"; fi
+        """.ReplaceLineEndings("\n"),
+        answer => answer.Value("real-path"));
 
     private static EtcdHostException NotRunning(HostSession session)
         => new(EtcdError.EtcdNotRunning, session.HostName, MemberSteps.ManifestPath) { Subject = session.HostName };

@@ -118,6 +118,36 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
+    public async Task A_relative_data_directory_of_a_service_starts_at_its_working_directory()
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        string[] flags = [.. Flags(cluster, "infra0").Where(flag => !flag.StartsWith("--data-dir=", StringComparison.Ordinal))];
+        cluster.StopEtcd("infra0");
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+        cluster.Host.Write("/var/lib/service/infra0.etcd/member/wal/0.wal", "");
+        using HostProcess etcd = cluster.Host.Start(
+            [Path.Combine(cluster.Host.Root, "etcd"), "-c", "cd /var/lib/service; read -r line; :", "etcd", .. flags]);
+        await HangGuard.UntilAsync(() => etcd.Name == "etcd");
+
+        Assert.Equal("/var/lib/service/infra0.etcd", (await ImportAsync(cluster))?.Topology.DataDirectory);
+    }
+
+    [Fact]
+    public async Task Services_with_different_data_directories_are_imported_with_a_warning()
+    {
+        await using TestCluster cluster = await BuiltAsync(2);
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            cluster.StartEtcd(member.Name, [.. Flags(cluster, member.Name), $"--data-dir=/var/lib/{member.Name}"]);
+            File.Delete(cluster[member.Name][MemberSteps.ManifestPath]);
+        }
+
+        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
+
+        Assert.Contains(found.Warnings, warning => warning.Contains("infra1: /var/lib/infra1", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_settings_of_a_service_are_imported_or_named_in_a_warning()
     {
         await using TestCluster cluster = await BuiltAsync(1);
