@@ -58,7 +58,10 @@ internal static class ManifestImport
                 [.. imports.Select(import => new KubeadmConfigFile(import.Member.Source, import.Config(common, token), []))],
                 joined => joined with { Patches = [mounts], ManagedBy = settings.ManagedBy });
             (string Generated, string Found)[] texts =
-                [.. members.Zip(canonical, (m, text) => (GenerateManifest(topology.Topology, m), text))];
+            [
+                .. members.Zip(canonical).Where(m => !m.First.IsService)
+                    .Select(m => (GenerateManifest(topology.Topology, m.First), m.Second)),
+            ];
             return new Candidate(topology, texts.Sum(m => Distance(m.Generated, m.Found)), isDefaultTag, version)
             {
                 HasSameFlagOrder = texts.All(m => m.Generated == m.Found || FlagOrder.Like(m.Generated, m.Found) == m.Generated),
@@ -144,6 +147,14 @@ internal static class ManifestImport
         if (candidates.Length == 0)
         {
             candidates = [.. all.Where(v => v.Patch == v.Release.CheckedPatch)];
+        }
+
+        // A service has no manifest to compare, so only its etcd version is a hint.
+        (KubernetesRelease Release, int Patch)[] withSameMinor =
+            [.. candidates.Where(v => EtcdImage.MinorOf(v.Release.EtcdTag(v.Patch)) == EtcdImage.MinorOf(tag))];
+        if (settings.ManagedBy == EtcdManager.Systemd && withSameMinor.Length > 0)
+        {
+            candidates = withSameMinor;
         }
 
         string?[] named = [settings.ConfiguredVersion, settings.KubeletVersion];

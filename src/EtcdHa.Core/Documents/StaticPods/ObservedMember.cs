@@ -13,6 +13,9 @@ internal sealed record ObservedMember(
     /// </summary>
     public EtcdCommandLine? Settings { get; init; }
 
+    /// <summary>Whether the manifest only stands for a systemd service. It then says nothing about the Kubernetes version.</summary>
+    public bool IsService { get; init; }
+
     public IReadOnlyList<string> ServerCertSans { get; init; } = [];
 
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];

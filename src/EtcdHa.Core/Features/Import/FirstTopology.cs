@@ -156,6 +156,7 @@ internal static partial class FirstTopology
         entry.ClientUrls, host.ManifestOrEquivalent(serviceImage, dataDirectory))
     {
         Settings = host.Settings,
+        IsService = host.Service is not null,
         ServerCertSans = host.SansOf(KubeadmCertificates.ServerName),
         PeerCertSans = host.SansOf(KubeadmCertificates.PeerName),
     };

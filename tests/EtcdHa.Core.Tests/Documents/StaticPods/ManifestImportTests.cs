@@ -76,6 +76,26 @@ public sealed class ManifestImportTests
     }
 
     [Fact]
+    public void A_service_gets_the_newest_Kubernetes_version_that_has_the_same_etcd_minor_version()
+    {
+        const string Manifest = """
+            spec:
+              containers:
+              - name: etcd
+                image: registry.k8s.io/etcd:3.5.30-0
+                command: [etcd, "--name=infra0", "--data-dir=/var/lib/etcd"]
+                volumeMounts: [{ name: root, mountPath: / }]
+              volumes:
+              - { name: root, hostPath: { path: / } }
+            """;
+        ObservedMember member = new("etcd", "infra0", ["https://10.0.0.6:2380"], ["https://10.0.0.6:2379"], Manifest) { IsService = true };
+
+        EtcdTopology topology = ManifestImport.Read([member], new() { ManagedBy = EtcdManager.Systemd }).Topology;
+
+        Assert.Equal("v1.33.13", topology.KubernetesVersion);
+    }
+
+    [Fact]
     public void Arguments_and_SANs_of_a_single_member_are_imported_per_member()
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
