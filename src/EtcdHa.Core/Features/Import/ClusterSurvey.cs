@@ -113,10 +113,13 @@ internal sealed class ClusterSurvey(
             }
         }
 
-        string hint = errors.Any(e => e.Id == EtcdError.SshJumpForwardingRefused || e.GetBaseException() is SshChannelRefusedException)
-            ? $". {HealthProbe.ForwardingHint}" : "";
+        string hint = errors.Any(IsForwardingForbidden) ? $". {HealthProbe.ForwardingHint}" : "";
         throw new EtcdClusterException(
             errors.FirstOrDefault(), EtcdError.EtcdMemberListFailed, host.HostName,
             string.Join("; ", errors.Select(e => e.Message.TrimEnd('.')).Distinct()) + hint);
     }
+
+    // sshd also refuses the channel if nothing listens on the port.
+    private static bool IsForwardingForbidden(EtcdHaException error) => error.Id == EtcdError.SshJumpForwardingRefused
+        || error.GetBaseException() is SshChannelRefusedException { Reason: not SshChannelRefusedException.ConnectFailed };
 }
