@@ -91,6 +91,10 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         => await probe.PeerCertificateNotAfterAsync(topology, to, from, await AccessAsync(topology, cancellationToken), cancellationToken)
             is not null;
 
+    /// <inheritdoc cref="EtcdConnection.OpenHttpAsync"/>
+    public async Task<Stream> OpenHttpAsync(EtcdTopology topology, EtcdEndpoint endpoint, CancellationToken cancellationToken)
+        => await EtcdConnection.OpenHttpAsync(endpoint, (await AccessAsync(topology, cancellationToken)).Credentials, cancellationToken);
+
     public void ReloadCredentials()
     {
         _access?.Credentials.Dispose();

@@ -25,7 +25,7 @@ internal sealed record EtcdProcess(
         same_file() { [ "$1" -ef "$2" ]; }
         config_of() {
             settings='name|data-dir|wal-dir|listen-peer-urls|listen-client-urls|initial-advertise-peer-urls|initial-cluster'
-            settings="$settings|quota-backend-bytes|advertise-client-urls|initial-cluster-token"
+            settings="$settings|quota-backend-bytes|advertise-client-urls|initial-cluster-token|listen-metrics-urls"
             {
                 for prefix in client: peer:peer-; do
                     sed -n -E "/^${prefix%:*}-transport-security/,/^[a-z]/s/^ +((cert|key|trusted-ca)-file *:)/${prefix#*:}\1/p" "$1" || :

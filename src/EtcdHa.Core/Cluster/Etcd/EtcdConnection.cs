@@ -140,6 +140,11 @@ internal sealed partial class EtcdConnection : IDisposable
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
         => (await GetAsync(endpoint, credentials, "/debug/vars", CommandLine(), cancellation))?.Split("\",\"") ?? [];
 
+    /// <summary>Opens a TLS connection for HTTP/1.1 requests. The caller must dispose the stream.</summary>
+    /// <exception cref="EtcdConnectionException">The member is unreachable, timed out, or has an untrusted certificate.</exception>
+    public static async Task<Stream> OpenHttpAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+        => (await SecureAsync(endpoint, credentials, [], cancellation)).Stream;
+
     private static async Task<string?> GetAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex pattern, CancellationToken cancellation)
     {

@@ -1,6 +1,9 @@
 using System.Net.Sockets;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 
@@ -15,7 +18,7 @@ internal static class ClusterMeasurement
     /// <param name="interval">How long to observe the metrics. With zero, the totals since each member started are used.</param>
     /// <param name="failed">Called for each member whose metrics cannot be read. No measurements are returned for such a member.</param>
     public static async Task<IReadOnlyList<EtcdMeasurement>> RunAsync(
-        EtcdTopology topology, IReadOnlyList<EtcdMember> members, ClusterHosts hosts, TimeSpan interval,
+        EtcdTopology topology, IReadOnlyList<EtcdMember> members, ClusterHosts hosts, EtcdClusterClient etcd, TimeSpan interval,
         Action<EtcdMember, Exception> failed, TimeProvider clock, CancellationToken cancellationToken)
     {
         MetricsPage?[] earlier = new MetricsPage?[members.Count];
@@ -35,7 +38,7 @@ internal static class ClusterMeasurement
         {
             try
             {
-                return await ReadAsync(topology, member, hosts, earlier[i], cancellationToken);
+                return await ReadAsync(topology, member, hosts, etcd, earlier[i], cancellationToken);
             }
             catch (EtcdHaException e)
             {
@@ -83,27 +86,50 @@ internal static class ClusterMeasurement
         double? InQuarter(string name) => page.Count(name) * (page.CountedPeriod > Quarter ? Quarter / page.CountedPeriod.Value : 1);
     }
 
-    private static async Task<MetricsPage> ReadAsync(
-        EtcdTopology topology, EtcdMember member, ClusterHosts hosts, MetricsPage? earlier, CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns etcd's first metrics listener without TLS, or else the client URL. By default, etcd has no metrics listener, and serves the
+    /// metrics only on its client port.
+    /// </summary>
+    /// <param name="settings">Null if the host has neither an etcd process nor a manifest.</param>
+    public static MemberUrl UrlOf(EtcdTopology topology, EtcdMember member, EtcdCommandLine? settings)
     {
-        var url = new Uri(new Uri(member.MetricsUrl(topology)), "/metrics");
+        if (EtcdUrls.Parse(settings?[EtcdFlags.ListenMetricsUrls]).FirstOrDefault(url => url.Scheme == "http") is not { } listener)
+        {
+            return new("https", member.ClientHost(topology), member.EffectiveClientPort(topology));
+        }
+
+        return listener.IsWildcard ? listener with { Host = "127.0.0.1" } : listener;
+    }
+
+    private static async Task<MetricsPage> ReadAsync(
+        EtcdTopology topology, EtcdMember member, ClusterHosts hosts, EtcdClusterClient etcd, MetricsPage? earlier,
+        CancellationToken cancellationToken)
+    {
+        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        HostEtcd found = await session.QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
+        MemberUrl url = UrlOf(topology, member, found.Settings);
         await using ISshTransport host = await hosts.ConnectAsync(member, cancellationToken);
         using var handler = new SocketsHttpHandler
         {
             UseProxy = false,
-            ConnectCallback = async (to, token) => await host.ConnectAsync(to.DnsEndPoint.Host.Trim('[', ']'), to.DnsEndPoint.Port, token),
+            ConnectCallback = async (_, token) => url.Scheme == "https"
+                ? await etcd.OpenHttpAsync(topology, new EtcdEndpoint(new Uri(url.ToString()), host.ConnectAsync), token)
+                : await host.ConnectAsync(url.Host, url.Port, token),
         };
         using var client = new HttpClient(handler) { Timeout = AnswerTimeout };
         try
         {
-            using HttpResponseMessage answer = await client.GetAsync(url, cancellationToken);
+            // The callback has already set up TLS, so the handler must not do it again.
+            MemberUrl plain = url with { Scheme = "http" };
+            using HttpResponseMessage answer = await client.GetAsync(new Uri($"{plain}/metrics"), cancellationToken);
             string text = await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync(cancellationToken);
             return new MetricsPage(text, answer.Headers.Date ?? DateTimeOffset.UtcNow, earlier);
         }
         catch (Exception e) when (e is HttpRequestException or SocketException or TaskCanceledException
             && !cancellationToken.IsCancellationRequested)
         {
-            throw new EtcdClusterException(e, EtcdError.MetricsUnavailable, member.Name, url, e.GetBaseException().Message)
+            string reason = e.InnerException is EtcdConnectionException fault ? fault.Message : e.GetBaseException().Message;
+            throw new EtcdClusterException(e, EtcdError.MetricsUnavailable, member.Name, $"{url}/metrics", reason)
             {
                 Subject = member,
             };

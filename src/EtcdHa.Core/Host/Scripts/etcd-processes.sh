@@ -5,7 +5,7 @@
 configured() {
     variables='NAME|DATA_DIR|WAL_DIR|CONFIG_FILE|LISTEN_PEER_URLS|LISTEN_CLIENT_URLS|INITIAL_ADVERTISE_PEER_URLS|INITIAL_CLUSTER'
     variables="$variables|QUOTA_BACKEND_BYTES|FORCE_NEW_CLUSTER|ADVERTISE_CLIENT_URLS|INITIAL_CLUSTER_TOKEN"
-    variables="$variables|(PEER_)?(CERT|KEY|TRUSTED_CA)_FILE"
+    variables="$variables|LISTEN_METRICS_URLS|(PEER_)?(CERT|KEY|TRUSTED_CA)_FILE"
     environment=$({ tr '\000\n' '\n ' < "$process/environ"; } 2>/dev/null |
         grep -E "^ETCD_($variables)=" | tr '\n' '\037') || environment=
     file=$(printf '%s\n' "$arguments$environment" | tr '\037' '\n' |

@@ -6,8 +6,9 @@ namespace EtcdHa.Commands;
 
 /// <summary>Compares disk and network latency and other metrics with etcd's limits.</summary>
 /// <remarks>
-/// <para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address
-/// (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</para>
+/// <para>The cmdlet reads the metrics over SSH, from the metrics listener of the running etcd (usually
+/// http://127.0.0.1:2381/metrics). If etcd has no such listener without TLS, the cmdlet reads the metrics from the client port, with the
+/// client certificate. The cmdlet changes nothing.</para>
 /// <para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. The limit for syncing a log entry (WalFsync) is
 /// 10 ms. The limit for committing a database batch (BackendCommit) is 25 ms. A slower disk causes leader changes. If a member exceeds
 /// these limits, give etcd a faster, dedicated disk.</para>
@@ -49,7 +50,7 @@ public sealed class MeasureEtcdClusterCommand : ClusterCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdMeasurement> rows = await ClusterMeasurement.RunAsync(
-            cluster.Topology, cluster.Members, cluster.Hosts, Duration, cluster.Events.HostFailed,
+            cluster.Topology, cluster.Members, cluster.Hosts, cluster.Etcd, Duration, cluster.Events.HostFailed,
             TimeProvider.System, cancellationToken);
         cluster.Pipeline.WriteObjects(rows.Select(row => row with { StagingPath = cluster.StagingPath }));
     }

@@ -208,6 +208,19 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         RequireReadOnly(folder, "systemd");
     }
 
+    // kubespray's unit has no metrics listener.
+    [LabFact]
+    public void A_service_without_a_metrics_listener_is_measured_and_backed_up_and_its_stopped_unit_is_named()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        using IDisposable units = cluster.RunAsService();
+        Parallel.ForEach(cluster.Hosts, host => host.Root("sed -i /METRICS_URLS/d /etc/etcd/env; systemctl restart etcd-member"));
+        using OperatorFolder folder = cluster.Import("");
+        folder.Succeed("T | Test-EtcdClusterHealth -Wait -Timeout 30");
+
+        Assert.Equal(3, folder.Succeed("T | Measure-EtcdCluster").As<EtcdMeasurement>().Count(m => m.Metric == EtcdMetric.WalFsync));
+    }
+
     [LabFact]
     public void Stacked_etcd_is_imported_read_only()
     {
