@@ -59,7 +59,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     internal static EtcdTopology Read(string file, Action<string> warn)
     {
         ValidatedTopology validated = TopologyRules.Validate(TopologyStore.Load(file));
-        foreach (string warning in validated.Warnings)
+        foreach (string warning in validated.RepeatedWarnings)
         {
             warn($"{file}: {warning}");
         }

@@ -1,11 +1,19 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Core.Configuration.Topology;
 
 /// <summary>A valid, normalized topology with its warnings.</summary>
 /// <param name="Topology">The topology, with canonical IPv6 addresses, versions with a leading v, and paths without a trailing
 /// slash.</param>
-internal sealed record ValidatedTopology(EtcdTopology Topology, IReadOnlyList<string> Warnings);
+internal sealed record ValidatedTopology(EtcdTopology Topology, IReadOnlyList<string> Warnings)
+{
+    /// <summary>
+    /// The warnings that every command shows. If kubeadm or systemd manages the cluster, an edit of the topology cannot resolve a warning,
+    /// so only the import shows it.
+    /// </summary>
+    public IReadOnlyList<string> RepeatedWarnings => Topology.ManagedBy == EtcdManager.EtcdHa ? Warnings : [];
+}
 
 /// <summary>
 /// Validates and normalizes a topology, so that kubeadm accepts the configuration, etcd starts with the manifest, and the members can reach
@@ -49,6 +57,15 @@ internal static partial class TopologyRules
         }
 
         return new(canonical, warnings);
+    }
+
+    /// <summary>Returns those warnings of a validated topology that are about its image and its etcd arguments.</summary>
+    public static IReadOnlyList<string> ArgumentWarnings(EtcdTopology topology)
+    {
+        List<string> warnings = [];
+        VersionGate.Check(topology, warnings);
+        ArgumentRules.Check(topology, warnings);
+        return warnings;
     }
 
     /// <summary>Null is valid, because a cluster's name is optional.</summary>

@@ -49,7 +49,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     {
         Context.Staging.Ca.Read(Context.Clock.GetUtcNow());
         ValidatedTopology validated = TopologyRules.Validate(desired);
-        foreach (string warning in validated.Warnings)
+        foreach (string warning in validated.RepeatedWarnings)
         {
             Context.Events.Warning(warning);
         }

@@ -65,7 +65,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         Context.Staging.Ca.Read(Context.Clock.GetUtcNow());
         IEnumerable<string> newWarnings =
             TopologyRules.Validate(Topologies.Destination).Warnings.Except(TopologyRules.Validate(Context.Topology).Warnings);
-        foreach (string warning in newWarnings)
+        foreach (string warning in newWarnings.Union(TopologyRules.ArgumentWarnings(Topologies.Destination)))
         {
             Context.Events.Warning(warning);
         }

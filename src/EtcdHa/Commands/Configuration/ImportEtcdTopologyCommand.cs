@@ -64,7 +64,7 @@ public sealed class ImportEtcdTopologyCommand : PSCmdlet
         () =>
         {
             ValidatedTopology validated = TopologyRules.Validate(TopologyStore.Load(file));
-            foreach (string warning in validated.Warnings)
+            foreach (string warning in validated.RepeatedWarnings)
             {
                 WriteWarning($"{file}: {warning}");
             }

@@ -23,4 +23,15 @@ public sealed class StackedTopologyTests
 
         Assert.Equal(hosts, string.Join(' ', changed.ControlPlaneHosts().Select(host => host.HostName)));
     }
+
+    [Theory]
+    [InlineData(EtcdManager.EtcdHa, 2)]
+    [InlineData(EtcdManager.Kubeadm, 0)]
+    [InlineData(EtcdManager.Systemd, 0)]
+    public void The_warnings_about_the_token_and_the_size_are_repeated_only_if_EtcdHa_manages_the_cluster(EtcdManager manager, int repeated)
+    {
+        ValidatedTopology validated = TopologyRules.Validate(TwoNodes with { ManagedBy = manager });
+
+        Assert.Equal((2, repeated), (validated.Warnings.Count, validated.RepeatedWarnings.Count));
+    }
 }
