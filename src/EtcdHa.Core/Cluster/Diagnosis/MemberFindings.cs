@@ -79,6 +79,8 @@ internal static class MemberFindings
             EtcdMemberState.Unknown when host is null => Finding(MemberUnreachable, status.Reason, OfUnreachable(advice, member)),
             EtcdMemberState.Unknown => Finding(MemberUnreachable, status.Reason, Start(advice, host!)),
             EtcdMemberState.Stopped => Finding(MemberStopped, status.Reason, Start(advice, host!)),
+            EtcdMemberState.Down when host is { StoppedUnit: { } unit }
+                => advice.Finding(MemberDown, Warning, member.Name, status.Reason, StartUnit(member, unit.Name)),
             EtcdMemberState.Down when host is { HasExitedWithEditedManifest: true }
                 => Finding(MemberDown, $"{status.Reason}; the manifest differs from the topology", Start(advice, host!)),
             EtcdMemberState.Down => Finding(MemberDown, status.Reason, Start(advice, host!)),
@@ -168,6 +170,10 @@ internal static class MemberFindings
             .. replace.Select(p => p.If(ProblemPersists, $"If {member} stays unhealthy because its data is damaged")),
         ];
     }
+
+    // The finding about the quorum knows no units, so this step is also offered without a quorum.
+    private static Proposal StartUnit(EtcdMember member, string unit) => Proposals.Manual(
+        $"Run 'systemctl start {unit}' on the host of {member}. If etcd exits, 'journalctl -u {unit}' shows why.", member);
 
     private static Proposal FirstStep(Advice advice, InspectedHost host)
     {

@@ -34,6 +34,12 @@ internal static class MemberStatuses
                 : status with { State = EtcdMemberState.NotStarted, Reason = "etcd is not installed" };
         }
 
+        if (status.State == EtcdMemberState.Down && facts.Topology.ManagedBy == EtcdManager.Systemd && host is { IsInstalled: false })
+        {
+            string unitState = host.StoppedUnit is { } unit ? $", and its systemd unit {unit.Name} is {unit.State}" : "";
+            return status with { Reason = $"etcd is not running{unitState}" };
+        }
+
         return status.State == EtcdMemberState.StartFailed && host?.StartFailure is { } cause
             ? status with { Reason = Advice.AsEvidence(cause.Message) }
             : status;
@@ -53,9 +59,13 @@ internal static class MemberStatuses
         EtcdHostException? danger = null;
 
         // A service without --data-dir keeps its data in a folder of its own name, which the topology cannot express.
-        if (view.Quorum.Topology.ManagedBy == EtcdManager.Systemd && host?.Own.Any(p => p.HoldsOtherData) == true)
+        if (view.Quorum.Topology.ManagedBy == EtcdManager.Systemd && host is not null && HasDataElsewhere(view, host))
         {
-            state = state == EtcdMemberState.DataLost ? EtcdMemberState.Unknown : state;
+            if (state == EtcdMemberState.DataLost)
+            {
+                state = host.Own.Count > 0 ? EtcdMemberState.Unknown : EtcdMemberState.Down;
+            }
+
             data = EtcdDataOwner.Unknown;
         }
         else if (member is not null && host is not null)
@@ -98,6 +108,11 @@ internal static class MemberStatuses
             Reason = danger is null ? ReasonOf(state, entry, host, log) : Advice.AsEvidence(danger.Message),
         };
     }
+
+    // A stopped service does not show where its data is. It is assumed to be configured like the running ones.
+    private static bool HasDataElsewhere(ClusterView view, HostEtcd host) => host is { MayRun: false, DataIds: null }
+        ? view.Hosts.Values.Any(other => other.Own.Any(p => p.HoldsOtherData))
+        : host.Own.Any(p => p.HoldsOtherData);
 
     private static EtcdMemberRole? RoleOf(EtcdQuorumMember? entry) => entry switch
     {

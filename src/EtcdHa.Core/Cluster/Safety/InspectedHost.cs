@@ -81,6 +81,9 @@ internal sealed partial record InspectedHost(
     /// <summary>Why etcd does not start. Read only if the host has a manifest but neither a process nor data; null if unknown.</summary>
     public EtcdHostException? StartFailure { get; init; }
 
+    /// <summary>Read only if systemd manages the cluster and etcd is not running; null if unknown.</summary>
+    public EtcdUnit? StoppedUnit { get; init; }
+
     /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
     public DataPosition? Position { get; init; }
 

@@ -486,6 +486,20 @@ public sealed class FindingTests
     }
 
     [Fact]
+    public void A_stopped_service_is_named_with_the_command_that_starts_it()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.NoManifest)]));
+        facts = WithLastHost(
+            facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd } },
+            host => host with { StoppedUnit = new("etcd.service", "inactive") });
+
+        EtcdFinding finding = ClusterDiagnosis.Of(facts).Single(f => f.Id == MemberDown);
+
+        Wording.Mentions(finding.Evidence, "etcd.service is inactive");
+        Wording.Mentions(Assert.Single(finding.Actions).Description, "systemctl start etcd.service");
+    }
+
+    [Fact]
     public void An_installation_whose_members_run_without_a_first_quorum_is_reported_as_unfinished()
     {
         EtcdFinding finding = ClusterDiagnosis.Of(WithoutClusterId(EtcdManager.EtcdHa, h => h))[0];

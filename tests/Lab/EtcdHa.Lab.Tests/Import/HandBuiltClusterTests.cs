@@ -214,11 +214,17 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     {
         var cluster = new HandBuiltCluster(clusters);
         using IDisposable units = cluster.RunAsService();
-        Parallel.ForEach(cluster.Hosts, host => host.Root("sed -i /METRICS_URLS/d /etc/etcd/env; systemctl restart etcd-member"));
+        Parallel.ForEach(cluster.Hosts, host => host.Root(
+            "sed -i /METRICS_URLS/d /etc/etcd/env; systemctl restart etcd-member; until ss -ltn | grep -q :2379; do sleep 0.1; done"));
         using OperatorFolder folder = cluster.Import("");
         folder.Succeed("T | Test-EtcdClusterHealth -Wait -Timeout 30");
 
         Assert.Equal(3, folder.Succeed("T | Measure-EtcdCluster").As<EtcdMeasurement>().Count(m => m.Metric == EtcdMetric.WalFsync));
+        Assert.True(folder.Succeed("T | Backup-EtcdCluster ./backups").As<EtcdBackup>().Single().IsComplete);
+        cluster.Hosts[2].Root("systemctl stop etcd-member");
+        Assert.Contains(
+            folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().NextSteps,
+            step => step.Description.Contains("systemctl start etcd-member.service", StringComparison.Ordinal));
     }
 
     [LabFact]
