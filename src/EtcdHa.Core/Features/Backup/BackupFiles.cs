@@ -138,11 +138,8 @@ internal sealed partial class BackupFiles(string snapshotPath)
         }
 
         EtcdTopology? topology = ReadTopology();
-        string[] expected =
-        [
-            TopologyIn(Folder), CaIn(Folder),
-            .. topology is null ? [] : topology.Members.Select(m => ManifestIn(Folder, m.Name)),
-        ];
+        IEnumerable<EtcdMember> staticPods = topology is null || topology.ManagedBy == EtcdManager.Systemd ? [] : topology.Members;
+        string[] expected = [TopologyIn(Folder), CaIn(Folder), .. staticPods.Select(m => ManifestIn(Folder, m.Name))];
         long length = new FileInfo(path).Length;
         bool isEncrypted = path.EndsWith(EtcdBackup.EncryptedExtension, StringComparison.Ordinal);
         EtcdCompression compression = CompressionOf(isEncrypted ? Path.ChangeExtension(path, null) : path) ?? EtcdCompression.None;

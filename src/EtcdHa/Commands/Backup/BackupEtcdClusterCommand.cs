@@ -15,7 +15,8 @@ namespace EtcdHa.Commands;
 /// it with etcdctl or etcdutl.</para>
 /// <para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the
 /// CA certificate, each member's static pod manifest, the names and digests of the container images, and the member list. A backup is
-/// written completely or not at all.</para>
+/// written completely or not at all. If a file cannot be read from the hosts, the cmdlet warns, IsComplete is False, and MissingFiles
+/// lists the file. The backup of an etcd that runs under systemd has no manifests.</para>
 /// <para>The NAME.cluster folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and
 /// securely.</para>
 /// <para>The snapshot contains every secret of the cluster. Only your user account can read the backup files. Use Protect-EtcdSnapshot to
@@ -98,6 +99,13 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
 
         EtcdBackup backup = await new ClusterBackup(cluster.Context, cluster.Members) { Compression = Compression }
             .TakeAsync(_path, cancellationToken);
+        if (!backup.IsComplete)
+        {
+            cluster.Pipeline.WriteWarning(
+                "The snapshot was saved, but IsComplete is False, because these files could not be read from the hosts: "
+                + $"{string.Join(", ", backup.MissingFiles)}.");
+        }
+
         if (CopyScript is { } command)
         {
             string? problem = await cluster.Pipeline.CallAsync(command, backup.Path);

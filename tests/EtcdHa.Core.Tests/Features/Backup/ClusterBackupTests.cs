@@ -63,6 +63,18 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Theory]
+    [InlineData(EtcdManager.Systemd, true)]
+    [InlineData(EtcdManager.Kubeadm, false)]
+    public async Task A_backup_without_a_manifest_is_complete_only_for_a_service(EtcdManager manager, bool isComplete)
+    {
+        await using TestCluster cluster = await StartAsync();
+        cluster.Topology = cluster.Topology with { ManagedBy = manager };
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+
+        Assert.Equal(isComplete, (await TakeAsync(cluster, Health(), _files.Path)).IsComplete);
+    }
+
+    [Theory]
     [InlineData("a.db.gz", EtcdCompression.Gzip, "gzip -dc a.db.gz")]
     [InlineData("a.db.zst", EtcdCompression.Zstd, "zstd -dc a.db.zst")]
     [InlineData("a.db.zip", EtcdCompression.Zip, "unzip -p a.db.zip a.db")]
