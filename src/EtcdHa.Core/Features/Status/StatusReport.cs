@@ -52,8 +52,13 @@ internal static class StatusReport
             return 3;
         }
 
-        return clusters.Any(s => s.State != EtcdClusterState.Ok) ? 1 : 0;
+        return clusters.All(s => s.State == EtcdClusterState.Ok || IsHealthySingleMember(s)) ? 0 : 1;
     }
+
+    // Such a cluster is AtRisk by design. A check that always warns would hide the next real warning.
+    private static bool IsHealthySingleMember(EtcdClusterStatus cluster)
+        => cluster is { State: EtcdClusterState.AtRisk, Topology.Members.Count: 1 }
+            && cluster.Findings.All(f => !f.IsProblem || f.Id == EtcdFindingId.NoFaultTolerance);
 
     private static string Html(EtcdClusterStatus[] clusters)
     {

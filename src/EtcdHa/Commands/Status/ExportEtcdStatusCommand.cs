@@ -12,7 +12,8 @@ namespace EtcdHa.Commands;
 /// <para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that
 /// all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has
 /// lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code
-/// is also 3 if the cmdlet received no input.</para>
+/// is also 3 if the cmdlet received no input. A cluster with one member is always AtRisk, but counts as Ok here if it has no other
+/// problem.</para>
 /// <para>The JSON output has a key named schemaVersion. Its value stays 1 as long as later EtcdHa releases only add keys. The key named
 /// clusters holds one object for each cluster, starting with the cluster in the worst state. Unknown values are null. Times are in UTC,
 /// such as 2026-12-23T08:15:00Z.</para>

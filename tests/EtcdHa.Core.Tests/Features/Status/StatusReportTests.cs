@@ -12,6 +12,8 @@ public sealed partial class StatusReportTests
     [Theory]
     [InlineData("", 3, "UNKNOWN")]
     [InlineData("SSS", 0, "OK")]
+    [InlineData("S", 0, "OK")]
+    [InlineData("SS", 1, "WARNING")]
     [InlineData("SSS SSN", 1, "WARNING")]
     [InlineData("SSS ???", 3, "UNKNOWN")]
     [InlineData("SSN ???", 3, "UNKNOWN")]
