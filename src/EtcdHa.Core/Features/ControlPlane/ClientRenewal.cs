@@ -22,6 +22,7 @@ internal sealed class ClientRenewal(
 
     private readonly StagingFolder _folder = new(stagingPath);
     private EtcdCertificateStatus? _old;
+    private bool _areFilesValid;
 
     public HostSession Session => session;
 
@@ -48,6 +49,7 @@ internal sealed class ClientRenewal(
         }
 
         _old = found.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
+        _areFilesValid = found.All(f => f.State == EtcdCertificateState.Ok);
     }
 
     /// <summary>Copies the certificate of <see cref="ClientOf"/> to the host, and checks every member's health with it.</summary>
@@ -86,13 +88,13 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Copies the CA file, the client certificate and its key, unless they are up to date. If the key is not staged and the host's
-    /// certificate is valid, only the CA file is copied.
+    /// Copies the CA file, the client certificate and its key, unless they are up to date. If the host's certificate is valid, only
+    /// the CA file is copied. The staged certificate may be a different one, as after a migration.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
+        bool staysAsItIs = _areFilesValid || (!IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok);
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),
             cancellationToken);

@@ -103,6 +103,11 @@ public sealed class MigrationTests(OwnClusters clusters)
         Assert.All(cluster.New, host => Assert.Contains("--max-wals=7", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
         Assert.Equal("MigrationNotNeeded", folder.ErrorOf(Move));
         folder.RequireNoDrift();
+
+        const string Client = "/etc/kubernetes/pki/apiserver-etcd-client.crt";
+        string[] clients = [.. cluster.Old.Select(host => host.Sha256(Client))];
+        folder.Succeed("T | Update-EtcdExternalConfig");
+        Assert.Equal(clients, cluster.Old.Select(host => host.Sha256(Client)));
     }
 
     [LabFact]
