@@ -13,6 +13,9 @@ internal static class ErrorProposals
     public static FollowUp? For(EtcdHaException error) => (error.Id, error.Subject) switch
     {
         (MemberStopped, EtcdMember member) => commands => commands.Start(member),
+        (MemberAddressUnreachable, EtcdMember member) => commands
+            => (commands.Repair(member, new Placeholder("new address")) with { Description = $"Add {member} again at its new address." })
+                .If(EtcdActionCondition.HostIsGone, "If the old address is gone"),
         (MemberIdInTopology, EtcdMember member)
             => commands => commands.Remove(member).If(EtcdActionCondition.MemberIsUnwanted, "If the member is not needed"),
         (DataDirectoryNotMounted or DataDirectoryReplaced, EtcdMember member) => commands => commands.Stop(member),

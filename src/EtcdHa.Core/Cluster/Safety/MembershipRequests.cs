@@ -271,12 +271,27 @@ internal sealed record ChangeMemberRequest(EtcdMember Member, EtcdMember Changed
             return refusal;
         }
 
-        if (EntryIn(facts.Quorum) is not { IsLearner: false })
+        if (EntryIn(facts.Quorum) is not { IsLearner: false } entry)
         {
             return Mismatch(facts, $"{Member} is not a voting member");
         }
 
-        return IsAnnounced(facts) ? null : QuorumRefusal(facts, new(EtcdQuorumAction.Restart, Member) { NeedsKubelet = false });
+        if (IsAnnounced(facts))
+        {
+            return null;
+        }
+
+        // The move renews the certificates of the running member, and verifies them at the old address. After an interruption, the
+        // member may be restarting.
+        MemberChangeRecord move = new(MemberAction.Set, Member.Name, Changed.Address);
+        bool isNewMove = Member.Address != Changed.Address && !facts.Hosts.Any(host => host.Operations.Contains(move));
+        bool answers = entry.ServingState == EtcdServingState.Serving || entry.Health?.MemberId is not null;
+        if (isNewMove && !answers)
+        {
+            return new EtcdClusterException(EtcdError.MemberAddressUnreachable, Member.Name, Member.Address) { Subject = Member };
+        }
+
+        return QuorumRefusal(facts, new(EtcdQuorumAction.Restart, Member) { NeedsKubelet = false });
     }
 
     public override bool IsReady(ClusterFacts facts) => facts.CanLock && facts.CanChange(Member) && facts.CanRestart(Member);

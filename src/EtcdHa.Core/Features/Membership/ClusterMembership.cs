@@ -193,7 +193,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     }
 
     /// <summary>The phase for <see cref="ClearHostAsync"/>. If the host leaves the cluster permanently, it may be unreachable.</summary>
-    public Phase ClearHost(string phaseId, bool isLeaving)
+    /// <param name="newAddress">The address at which the member joins again; null if it keeps its address or does not return.</param>
+    public Phase ClearHost(string phaseId, bool isLeaving, string? newAddress = null)
     {
         string otherFiles = Uninstalls(isLeaving) ? ", certificates, kubelet configuration" : "";
         return new(phaseId, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
@@ -201,7 +202,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             Pending = Change.On(Member, $"stop etcd, and move aside its manifest{otherFiles} and the data in {Topology.DataDirectory}"),
             Apply = async token =>
             {
-                if (await ClearHostAsync(isLeaving, token) is null && !isLeaving)
+                if (await ClearHostAsync(isLeaving, token, newAddress) is null && !isLeaving)
                 {
                     throw new EtcdClusterException(EtcdError.MemberCleanupFailed, Member.Name) { Subject = Member };
                 }
@@ -232,7 +233,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// was changed.</exception>
     /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member. <c>EtcdStopTimeout</c>: etcd did not
     /// stop in time.</exception>
-    public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isLeaving, CancellationToken cancellationToken)
+    public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isLeaving, CancellationToken cancellationToken, string? newAddress = null)
     {
         if (context.Hosts.IsForeign(Member))
         {
@@ -275,9 +276,12 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
         catch (EtcdSshException e)
         {
-            context.Events.Warning(
-                $"{e.Message} The files of {Member} were left on its host. Before that host can reach the cluster again, delete "
-                + $"{MemberSteps.ManifestPath} on it.");
+            // If only the host's address has changed, the manifest there will be that of the repaired member.
+            string task = newAddress is null
+                ? $"Before that host can reach the cluster again, delete {MemberSteps.ManifestPath} on it."
+                : $"If {newAddress} is the same machine, do nothing. Otherwise, delete {MemberSteps.ManifestPath} on the old host before "
+                    + "it can reach the cluster again.";
+            context.Events.Warning($"{e.Message} The files of {Member} were left on its host. {task}");
             return null;
         }
     }

@@ -52,7 +52,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
                 Apply = token => removed.RemoveAsync(state.Listed!.Id!, refuseIfHealthy: state.DataFault is null, token),
                 IsPointOfNoReturn = true,
             }.When(state.Listed?.Id is not null),
-            leaving.ClearHost("clear-old-host", isLeaving: true).When(state.ChangesHost),
+            leaving.ClearHost("clear-old-host", isLeaving: true, joining.Member.Address).When(state.ChangesHost),
             CertificateReissue.For(Context.With(joining.Topology), state.WithoutCertificates),
             joining.ClearHost("clear-host", isLeaving: false),
             new("clear-corrupt-alarm", "If etcd has a CORRUPT alarm, verify that the remaining members have identical data")
@@ -124,7 +124,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, RepairMember
         }
 
         return new($"The old host of {Member} still has a copy of the CA key, in {before.CertificatesDirectory} "
-            + "or in a renamed directory beside it. Delete the key before the host is reused.");
+            + "or in a renamed directory beside it. "
+            + $"Unless {state.Joining.Member.Address} is the same machine, delete the key before the host is reused.");
     }
 
     private string Summary(RepairMemberState state)

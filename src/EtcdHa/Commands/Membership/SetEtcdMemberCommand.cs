@@ -11,6 +11,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>With -Address, the member moves to another IP address of the same host. With -NewName, the member is renamed. The member keeps
 /// its ID and its data, gets new certificates, and restarts once. The other members do not restart.</para>
+/// <para>For -Address, the host must have both addresses, and the member must still respond at the old one. Otherwise, the cmdlet refuses
+/// and changes nothing. If the old address is already gone, use Repair-EtcdMember -Address, even for the same host.</para>
 /// <para>The cmdlet refuses to continue if the cluster would lose its quorum while the member restarts. If the cmdlet is interrupted, run
 /// it again. To move a member to a different host, use Repair-EtcdMember -Address.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
@@ -31,7 +33,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class SetEtcdMemberCommand : ProcedureCommand
 {
-    /// <summary>The new IPv4 or IPv6 address. The member's host must already have it.</summary>
+    /// <summary>The new IPv4 or IPv6 address. The member's host must already have it, and must still have the old one.</summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(Address)), ValidateNotNullOrEmpty]
     public string? Address { get; set; }
 

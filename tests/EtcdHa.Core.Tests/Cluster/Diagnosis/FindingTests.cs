@@ -499,6 +499,17 @@ public sealed class FindingTests
         Wording.Mentions(Assert.Single(finding.Actions).Description, "systemctl start etcd.service");
     }
 
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, EtcdError.MemberAddressUnreachable)]
+    public void The_address_of_a_member_can_be_changed_only_while_it_responds_at_the_old_address(bool responds, EtcdError? expected)
+    {
+        ClusterFacts facts = responds ? Healthy : ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.Exited)]));
+        EtcdMember member = facts.Topology.Members[2];
+
+        Assert.Equal(expected, new ChangeMemberRequest(member, member with { Address = "10.0.1.8" }).OwnRefusal(facts)?.Id);
+    }
+
     [Fact]
     public void An_installation_whose_members_run_without_a_first_quorum_is_reported_as_unfinished()
     {

@@ -194,7 +194,11 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         Assert.Contains("infra2", folder.ImportWarnings, StringComparison.Ordinal);
         folder.Succeed("T | Update-EtcdCertificate -Member infra0, infra1 -HealthTimeout 30");
         folder.Succeed("T | Test-EtcdClusterHealth -Member infra0, infra1 -Wait -Timeout 30");
-        folder.Succeed("T | Repair-EtcdMember -Member infra2 -Address 10.0.0.9");
+        Assert.Equal("MemberAddressUnreachable", folder.ErrorOf("T | Set-EtcdMember -Member infra2 -Address 10.0.0.9"));
+        Assert.Contains(
+            "If 10.0.0.9 is the same machine, do nothing",
+            string.Join('\n', folder.Succeed("T | Repair-EtcdMember -Member infra2 -Address 10.0.0.9").Warnings),
+            StringComparison.Ordinal);
         Assert.Equal("yes", LabEnvironment.AllHosts()[3].Kept());
     }
 
