@@ -41,12 +41,6 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
         host = host with { HasExitedWithEditedManifest = HasExitedWithEditedManifest(host) };
         try
         {
-            if (topology.ManagedBy == EtcdManager.Systemd && !host.IsInstalled)
-            {
-                HostSession service = await hosts.OpenAsync(member, cancellationToken);
-                host = host with { StoppedUnit = await service.QueryAsync(EtcdUnit.StoppedQuery, cancellationToken) };
-            }
-
             if (host.Etcd.MayRun)
             {
                 TimeSpan? maxAge = host.Etcd.HasExited ? null : EtcdLog.Recent;

@@ -6,6 +6,16 @@ namespace EtcdHa.Core.Host;
 /// <param name="State">The answer of <c>systemctl is-active</c>, such as inactive or failed.</param>
 internal sealed record EtcdUnit(string Name, string State)
 {
+    /// <summary>Prints <c>unit|PID|NAME</c> for each etcd process. The name is empty if the process is in no service.</summary>
+    public const string RunningScript = """
+        for process in /proc/[0-9]*; do
+            { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
+            printf 'unit|%s|%s\n' "${process#/proc/}" \
+                "$(sed -n 's,^.*/\([^/]*\.service\)$,\1,p' "$process/cgroup" 2>/dev/null | head -n 1)"
+        done
+
+        """;
+
     // A stopped unit has no process that would show its name, so the unit files are searched for etcd's program.
     private const string Script = """
         {
@@ -19,8 +29,10 @@ internal sealed record EtcdUnit(string Name, string State)
         done
         """;
 
-    /// <summary>Finds the unit of an etcd that is not running. The result is null if there is none, or if the choice is unclear.</summary>
-    public static HostQuery<EtcdUnit?> StoppedQuery { get; } = new(Script.ReplaceLineEndings("\n"), ReadStopped);
+    /// <summary>Finds the unit of a member. The result is null if there is none, or if the choice is unclear.</summary>
+    public static HostQuery<EtcdUnit?> Query(HostQuery<HostEtcd> etcd) => new(
+        (RunningScript + Script).ReplaceLineEndings("\n"),
+        answer => answer.Of(etcd).Own is [{ } running, ..] ? ReadRunning(answer, running) : ReadStopped(answer));
 
     public static EtcdUnit? ReadStopped(RemoteAnswer answer)
     {
@@ -32,4 +44,7 @@ internal sealed record EtcdUnit(string Name, string State)
         string[]? unit = candidates.Length == 1 ? candidates[0] : Array.Find(candidates, row => row[0] == "etcd.service");
         return unit is null ? null : new EtcdUnit(unit[0], unit[1]);
     }
+
+    private static EtcdUnit? ReadRunning(RemoteAnswer answer, EtcdProcess process)
+        => answer.Rows("unit", 2).FirstOrDefault(row => row[0] == $"{process.Id}") is [_, { Length: > 0 } name] ? new(name, "active") : null;
 }

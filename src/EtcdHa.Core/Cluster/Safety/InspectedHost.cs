@@ -81,8 +81,10 @@ internal sealed partial record InspectedHost(
     /// <summary>Why etcd does not start. Read only if the host has a manifest but neither a process nor data; null if unknown.</summary>
     public EtcdHostException? StartFailure { get; init; }
 
-    /// <summary>Read only if systemd manages the cluster and etcd is not running; null if unknown.</summary>
-    public EtcdUnit? StoppedUnit { get; init; }
+    /// <summary>Read only if systemd manages the cluster; null if unknown.</summary>
+    public EtcdUnit? Unit { get; init; }
+
+    public EtcdUnit? StoppedUnit => IsInstalled ? null : Unit;
 
     /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
     public DataPosition? Position { get; init; }
@@ -146,12 +148,13 @@ internal sealed partial record InspectedHost(
         HostQuery<IReadOnlyList<string>?> files = If(FactParts.Files, RemovalPaths.Of(topology, member).ExistingQuery);
         HostQuery<long> restoreBytes = If(FactParts.Restore, RestoreRecord.SizeQuery(topology));
         HostQuery<bool> damage = If(FactParts.Restore, EtcdLog.DamageQuery(topology, member));
+        HostQuery<EtcdUnit?> unit = topology.ManagedBy == EtcdManager.Systemd ? EtcdUnit.Query(etcd) : new("", _ => null);
         return new("", Read)
         {
             Needs =
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
-                free, holder, timer, kubelet, files, restoreBytes, damage, StoppedControlPlane.Query,
+                free, holder, timer, kubelet, files, restoreBytes, damage, StoppedControlPlane.Query, unit,
             ],
         };
 
@@ -172,6 +175,7 @@ internal sealed partial record InspectedHost(
                 Files = answer.Of(files) ?? [],
                 RestoreBytes = answer.Of(restoreBytes),
                 LogsDamage = answer.Of(damage),
+                Unit = answer.Of(unit),
                 IsControlPlaneStopped = answer.Of(StoppedControlPlane.Query),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),

@@ -1,6 +1,5 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Documents.Steps;
 using static EtcdHa.Core.Cluster.Safety.ShellSteps;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -9,8 +8,6 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal sealed class SystemdInstructions(ClusterFacts facts)
 {
     private EtcdTopology Topology => facts.Topology;
-
-    private string Data => Word(UnixPath.Join(Topology.DataDirectory, "member"));
 
     /// <summary>Returns the command that keeps a removed member from starting again.</summary>
     public string Disable(EtcdMember member) => Step($"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
@@ -43,23 +40,39 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             => $"Set --etcd-servers={string.Join(',', Topology.ClientUrls())} on each API server, with the tool that installed it.",
         { Operation: ClusterOperation.Operate } => Steps(request.Targets.Select(member => Step(
             $"On {member}, when the other members are healthy:", Systemctl("stop", member),
-            $"etcdutl defrag --data-dir {Word(Topology.DataDirectory)}", ChangeOwner, Systemctl("start", member)))),
+            $"etcdutl defrag --data-dir {DirectoryOf(member)}", ChangeOwner(member), Systemctl("start", member)))),
         _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.Own.Count == 0) => OnEach(request.Targets, "start"),
         _ => ChangeSettings(request.Targets, "etcd's flags are in its unit, or in the environment or configuration file that the unit names."),
     };
 
-    private string ChangeOwner => $"chown -R --reference={Word(Topology.DataDirectory)} {Data}";
+    // A topology has one data directory, but each service can have its own.
+    private string DirectoryOf(EtcdMember member)
+    {
+        if (facts.HostOf(member)?.Etcd.Own.FirstOrDefault(etcd => etcd.HoldsOtherData) is not { } running)
+        {
+            return Word(Topology.DataDirectory);
+        }
+
+        return running.Settings["data-dir"] is ['/', ..] path ? Word(path) : "<data directory>";
+    }
+
+    private string DataOf(EtcdMember member) => DirectoryOf(member) + "/member";
+
+    private string ChangeOwner(EtcdMember member) => $"chown -R --reference={DirectoryOf(member)} {DataOf(member)}";
 
     private string Systemctl(string verb, EtcdMember member) => $"systemctl {verb} {Word(UnitOf(member))}";
 
-    private string UnitOf(EtcdMember member) => member is null ? "" : "etcd";
+    private string UnitOf(EtcdMember member)
+        => (facts.HostOf(member)?.Unit ?? facts.Hosts.Select(host => host.Unit).FirstOrDefault(unit => unit is not null))?.Name ?? "etcd";
 
     private string Etcdctl(EtcdMember member) => $"etcdctl {ClientOptions(Topology, member)}";
 
     private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
 
-    private string[] MoveDataAside(EtcdMember member)
-        => [Systemctl("stop", member), $"sh -c {Word($"[ ! -e {Data} ] || mv -T {Data} {Data}.$(date +%s)")}"];
+    private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), RenameData(member)];
+
+    private string RenameData(EtcdMember member)
+        => $"sh -c {Word($"[ ! -e {DataOf(member)} ] || mv -T {DataOf(member)} {DataOf(member)}.$(date +%s)")}";
 
     private string OnEach(IEnumerable<EtcdMember> members, string verb) => Steps(members.GroupBy(member => Systemctl(verb, member))
         .Select(same => Step($"On {string.Join(", ", same)}{(same.Count() > 1 ? ", one host at a time" : "")}:", same.Key)));
@@ -108,9 +121,8 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         EtcdTopology restored = Topology with { Members = [.. Topology.Members.Where(m => m.Name == (request.OnlyMember ?? m.Name))] };
         EtcdMember[] members = [.. restored.Members.Where(request.IsTarget)];
         string source = request.Survivor is { } survivor
-            ? $"{Data}/snap/db from {survivor}"
+            ? $"member/snap/db from the data directory of {survivor}"
             : request.SnapshotPath ?? "the snapshot";
-        string built = Word(UnixPath.Join(Topology.DataDirectory, "restored"));
         string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId} "
             + $"--bump-revision 1000000000 --mark-compacted{(request.Survivor is null ? "" : " --skip-hash-check")}";
         return Steps(
@@ -119,9 +131,10 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             $"Copy {source} to /var/tmp/snapshot.db on {string.Join(", ", members.AsEnumerable())}.",
             .. members.Select(member => Step(
                 $"On {member}:",
-                $"etcdutl snapshot restore /var/tmp/snapshot.db --data-dir {built} --name {Word(member.Name)} "
+                $"etcdutl snapshot restore /var/tmp/snapshot.db --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
                     + $"--initial-advertise-peer-urls {member.PeerUrl(Topology)} {options}",
-                MoveDataAside(member)[^1], $"mv -T {built}/member {Data}", $"rmdir {built}", ChangeOwner)),
+                RenameData(member), $"mv -T {DirectoryOf(member)}/restored/member {DataOf(member)}", $"rmdir {DirectoryOf(member)}/restored",
+                ChangeOwner(member))),
             Step("Then, on each of these hosts:", Systemctl("start --no-block", members[0])),
             "Start the API servers, and refresh the topology with Import-EtcdCluster -Refresh.",
         ]);

@@ -22,10 +22,7 @@ internal static class TopologyChanges
 
             // A generated token is stored in the staging folder, not in the user's file.
             InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
-
-            // The API server of a stacked member's node leaves the cluster with its member.
-            ControlPlane = desired.ManagedBy == EtcdManager.Kubeadm ? desired.ControlPlane : file.ControlPlane,
-            Members = !desired.Members.Any(m => m.Name == changed.Name) ? [.. file.Members.Where(m => m.Name != changed.Name)]
+            Members = isRemoved ? [.. file.Members.Where(m => m.Name != changed.Name)]
                 : now is null ? [.. file.Members, changed]
                 : [.. file.Members.Select(m => m == old ? now : m)],
         };
@@ -33,19 +30,11 @@ internal static class TopologyChanges
 
     /// <summary>Returns the topology without some members. If they are stacked, their nodes also leave the control plane.</summary>
     public static EtcdTopology Without(this EtcdTopology topology, IReadOnlyList<EtcdMember> leaving)
-    {
-        bool leavesControlPlane = topology is { ManagedBy: EtcdManager.Kubeadm, ControlPlane: not null };
-        return topology with
+        => leaving.Aggregate(topology, ControlPlaneRules.WithoutStackedNode) with
         {
             Members = [.. topology.Members.ExceptBy(leaving.Select(member => member.Name), member => member.Name)],
             CaKeyHost = topology.CaKeyHost is not null && leaving.Any(topology.HoldsCaKey) ? EtcdTopology.NoCaKeyHost : topology.CaKeyHost,
-            ControlPlane = leavesControlPlane ? [.. topology.ControlPlaneHostsWithout(leaving)] : topology.ControlPlane,
         };
-    }
-
-    /// <summary>Returns the control plane hosts that run none of the given members.</summary>
-    public static IEnumerable<EtcdSshTarget> ControlPlaneHostsWithout(this EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-        => topology.ControlPlaneHosts().Where(host => members.All(member => member.SshTargetOrDefault().HostName != host.HostName));
 
     /// <summary>Applies a version change. It includes the extra arguments, because flag names depend on the etcd version.</summary>
     public static EtcdTopology WithVersionOf(this EtcdTopology file, EtcdTopology desired) => file with

@@ -29,12 +29,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     // Detects the two kinds of etcd that another tool manages: one that runs as its own systemd unit, and the stacked etcd of a control
     // plane node. An etcd counts as stacked if the host's API server connects to it through a loopback address.
-    private const string Script = """
-        for process in /proc/[0-9]*; do
-            { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
-            printf 'unit|%s|%s\n' "${process#/proc/}" \
-                "$(sed -n 's,^.*/\([^/]*\.service\)$,\1,p' "$process/cgroup" 2>/dev/null | head -n 1)"
-        done
+    private const string Script = EtcdUnit.RunningScript + """
         if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ] && [ -e /etc/kubernetes/kubelet.conf ]; then
             echo 'control-plane|/etc/kubernetes/kubelet.conf'
         fi

@@ -136,8 +136,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     /// <summary>Finds the API servers, and warns about each one that will not be restarted. Changes nothing.</summary>
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdMember> stacked = Topology.ManagedBy == EtcdManager.Kubeadm ? Topology.Members : [];
-        foreach (EtcdSshTarget target in Topology.ControlPlaneHostsWithout(stacked))
+        foreach (EtcdSshTarget target in Topology.Members.Aggregate(Topology, ControlPlaneRules.WithoutStackedNode).ControlPlaneHosts())
         {
             int known = _servers.Count;
             try
@@ -153,7 +152,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         }
     }
 
-    /// <summary>Restarts the API servers one at a time. Failed restarts are collected and reported through <see cref="Failure"/>.</summary>
+    /// <summary>Restarts the API servers one at a time. Failed restarts are collected and reported through <see cref="Failure(string?)"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
         // Restart even if no other API server is ready. A cache with data from before the restore is worse than a short outage.

@@ -34,6 +34,8 @@ namespace EtcdHa.Commands;
 /// <para>Stacked etcd (etcd that kubeadm runs on the control plane nodes) and etcd that runs as a systemd service stay with their tool.
 /// It keeps the flags, the certificates and the version, and a cmdlet that would change them prints that tool's commands instead. See
 /// about_EtcdHa_RescueStackedCluster. The cmdlet refuses a cluster that does not use TLS.</para>
+/// <para>For stacked etcd, the topology's controlPlane field lists the members' hosts that have the manifest of an API server, even if the
+/// API server is down. A refresh adds the nodes that have joined, and removes the nodes that have left.</para>
 /// <para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example,
 /// after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</para>
 /// <para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments

@@ -491,7 +491,7 @@ public sealed class FindingTests
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, new(Role.Voter, Data.Own, Pod.NoManifest)]));
         facts = WithLastHost(
             facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd } },
-            host => host with { StoppedUnit = new("etcd.service", "inactive") });
+            host => host with { Unit = new("etcd.service", "inactive") });
 
         EtcdFinding finding = ClusterDiagnosis.Of(facts).Single(f => f.Id == MemberDown);
 

@@ -203,13 +203,14 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Etcd_under_systemd_is_imported_read_only()
+    public void Etcd_under_systemd_is_imported_and_its_installation_is_left_to_systemd()
     {
         var cluster = new HandBuiltCluster(clusters);
         using IDisposable units = cluster.RunAsService();
         using OperatorFolder folder = cluster.Import("");
 
-        RequireReadOnly(folder, "systemd");
+        RequireDivisionOfWork(
+            folder, "systemd", "Restart-EtcdMember -Member infra0", "Repair-EtcdMember -Member infra0", "Optimize-EtcdDatabase -Offline");
     }
 
     // kubespray's unit has no metrics listener.
@@ -232,7 +233,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Stacked_etcd_is_imported_read_only()
+    public void Stacked_etcd_is_imported_with_its_control_plane_and_its_installation_is_left_to_kubeadm()
     {
         var cluster = new HandBuiltCluster(clusters);
         cluster.Edit("""
@@ -243,7 +244,7 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
 
         using OperatorFolder folder = cluster.Import("");
 
-        RequireReadOnly(folder, "kubeadm");
+        RequireDivisionOfWork(folder, "kubeadm");
         Assert.Equal(["10.0.0.6", "10.0.0.7", "10.0.0.8"], ControlPlane());
 
         // A node leaves, as with 'kubeadm reset'.
@@ -272,25 +273,29 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     /// <summary>
-    /// The commands that only read, and online defragmentation, work. The others refuse and name the tool that manages etcd.
+    /// The commands that use only etcd's API work. Those that change the installation refuse, and print the other tool's commands.
     /// </summary>
-    private static void RequireReadOnly(OperatorFolder folder, string manager)
+    private static void RequireDivisionOfWork(OperatorFolder folder, string manager, params string[] alsoRefused)
     {
-        Assert.Contains("read-only", folder.ImportWarnings, StringComparison.Ordinal);
+        Assert.Contains($"{manager} manages etcd", folder.ImportWarnings, StringComparison.Ordinal);
         Assert.Equal(EtcdClusterState.Ok, State(folder));
         Assert.All(folder.Succeed("T | Get-EtcdCertificate").As<EtcdCertificateStatus>(), row => Assert.NotNull(row.NotAfter));
         folder.Succeed("T | Backup-EtcdCluster ./backups; T | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0");
         Assert.All(
             folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), row => Assert.Equal(EtcdDataState.Consistent, row.Consistency));
-        string member = "-Member (T).Members[0].Name";
+        folder.Succeed("T | Move-EtcdLeader; T | Clear-EtcdAlarm -Recover");
+        Assert.True(folder.Succeed("T | Test-EtcdQuorum -Member infra0").As<EtcdQuorumDecision>().Single().IsAllowed);
         Assert.All(
-            ["Install-EtcdCluster", "Update-EtcdCertificate", $"Restart-EtcdMember {member}", $"Repair-EtcdMember {member}",
-                $"Optimize-EtcdDatabase -Offline {member}", "Uninstall-EtcdCluster", "Register-EtcdBackupSchedule", "Compare-EtcdCluster"],
+            [
+                "Install-EtcdCluster", "Update-EtcdCertificate", "Uninstall-EtcdCluster", "Compare-EtcdCluster",
+                "Remove-EtcdMember -Member infra0", .. alsoRefused,
+            ],
             command =>
             {
                 System.Management.Automation.ErrorRecord error = folder.Run($"T | {command}").Errors[0];
                 Assert.StartsWith("ManagedByOtherTool,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
                 Assert.Contains(manager, error.Exception.Message, StringComparison.Ordinal);
+                Assert.Contains("      sudo ", error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
             });
     }
 
