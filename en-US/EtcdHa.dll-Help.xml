@@ -574,7 +574,7 @@
     <maml:description>
       <maml:para>The cmdlet downloads a snapshot from the leader, or from the member that you specify with -Member. If the download fails, the cmdlet tries another member. The cmdlet verifies the whole snapshot file. It also compares the hash of the snapshot's data with the hash that the members compute for the same revision. Nothing on the hosts is changed.</maml:para>
       <maml:para>Without -Compression, the snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore it with etcdctl or etcdutl.</maml:para>
-      <maml:para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the CA certificate, each member's static pod manifest, the names and digests of the container images, and the member list. A backup is written completely or not at all.</maml:para>
+      <maml:para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the CA certificate, each member's static pod manifest, the names and digests of the container images, and the member list. A backup is written completely or not at all. If a file cannot be read from the hosts, the cmdlet warns, IsComplete is False, and MissingFiles lists the file. The backup of an etcd that runs under systemd has no manifests.</maml:para>
       <maml:para>The NAME.cluster folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</maml:para>
       <maml:para>The snapshot contains every secret of the cluster. Only your user account can read the backup files. Use Protect-EtcdSnapshot to encrypt the snapshot before you copy it elsewhere.</maml:para>
       <maml:para>If the cluster has no quorum, the cmdlet still creates the backup. It also writes a warning, because a member that is isolated from the other members can have outdated data.</maml:para>
@@ -1348,7 +1348,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AcceptDataLoss</maml:name>
           <maml:description>
-            <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.</maml:para>
+            <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -1672,7 +1672,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AcceptDataLoss</maml:name>
         <maml:description>
-          <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared. This also works on a read-only cluster.</maml:para>
+          <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -3995,7 +3995,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is replaced atomically, but an HTML report only with -Force.</maml:para>
-      <maml:para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code is also 3 if the cmdlet received no input.</maml:para>
+      <maml:para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code is also 3 if the cmdlet received no input. A cluster with one member is always AtRisk, but counts as Ok here if it has no other problem.</maml:para>
       <maml:para>The JSON output has a key named schemaVersion. Its value stays 1 as long as later EtcdHa releases only add keys. The key named clusters holds one object for each cluster, starting with the cluster in the worst state. Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</maml:para>
       <maml:para>Each JSON cluster object has these keys: cluster (the cluster's name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize and dbSizeQuota (in bytes), lag (in Raft entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (when the cluster was queried).</maml:para>
       <maml:para>The Prometheus output consists of gauges whose names start with etcdha_cluster_. The gauges have two labels, "cluster" and "endpoint". A sample is omitted if its value is unknown. The gauge etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use the gauge etcdha_cluster_checked_timestamp_seconds to detect a metrics file that is no longer updated.</maml:para>
@@ -8889,7 +8889,8 @@
       <maml:para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The manifests can write etcd flags in any form, such as --name=value or --name value. The cmdlet detects the Kubernetes version from the manifests.</maml:para>
       <maml:para>The topology describes the manifests as they are. Other URLs and certificate paths become extra arguments. Volumes, resources and the security context become patches. If someone else has configured the kubelet, the topology lists its files as unmanaged. The cmdlet lists any remaining differences in a warning. To see them again later, run Compare-EtcdCluster.</maml:para>
       <maml:para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</maml:para>
-      <maml:para>Stacked etcd (etcd that kubeadm runs on the control plane nodes) and etcd that runs as a systemd service are imported read-only. You can then check the status and the certificates, take backups, compare the data and defragment online. Other cmdlets refuse to run. The cmdlet refuses a cluster that does not use TLS.</maml:para>
+      <maml:para>Stacked etcd (etcd that kubeadm runs on the control plane nodes) and etcd that runs as a systemd service stay with their tool. It keeps the flags, the certificates and the version, and a cmdlet that would change them prints that tool's commands instead. See about_EtcdHa_RescueStackedCluster. The cmdlet refuses a cluster that does not use TLS.</maml:para>
+      <maml:para>For stacked etcd, the topology's controlPlane field lists the members' hosts that have the manifest of an API server, even if the API server is down. A refresh adds the nodes that have joined, and removes the nodes that have left.</maml:para>
       <maml:para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example, after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</maml:para>
       <maml:para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are lost. The rest of the file, including comments and SSH settings, is kept.</maml:para>
       <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster, even if that cluster has the same member names.</maml:para>
@@ -9566,6 +9567,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RescueStackedCluster</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa_MigrateToExternalEtcd</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -9740,6 +9745,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RescueStackedCluster</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -11728,7 +11737,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</maml:para>
+      <maml:para>The cmdlet reads the metrics over SSH, from the metrics listener of the running etcd (usually http://127.0.0.1:2381/metrics). If etcd has no such listener without TLS, the cmdlet reads the metrics from the client port, with the client certificate. The cmdlet changes nothing.</maml:para>
       <maml:para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. The limit for syncing a log entry (WalFsync) is 10 ms. The limit for committing a database batch (BackendCommit) is 25 ms. A slower disk causes leader changes. If a member exceeds these limits, give etcd a faster, dedicated disk.</maml:para>
       <maml:para>The remaining limits come from etcd's Prometheus alert rules (contrib/mixin). The limit for a round trip to another member (PeerRoundTrip) is 150 ms. In 15 minutes, at most 4 leader changes and 5 failed writes are acceptable. The limit for the database size (DatabaseSize) is 95% of the database quota. To shrink the database, see Optimize-EtcdDatabase. Pending writes and slow requests have no limit, but their counts should not grow over time.</maml:para>
       <maml:para>By default, events such as leader changes are counted from the time when etcd started, and are shown as an average per 15 minutes. To measure the current performance instead, specify a measuring period with -Duration.</maml:para>
@@ -12607,6 +12616,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RescueStackedCluster</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -23438,6 +23451,7 @@
     </command:details>
     <maml:description>
       <maml:para>With -Address, the member moves to another IP address of the same host. With -NewName, the member is renamed. The member keeps its ID and its data, gets new certificates, and restarts once. The other members do not restart.</maml:para>
+      <maml:para>For -Address, the host must have both addresses, and the member must still respond at the old one. Otherwise, the cmdlet refuses and changes nothing. If the old address is already gone, use Repair-EtcdMember -Address, even for the same host.</maml:para>
       <maml:para>The cmdlet refuses to continue if the cluster would lose its quorum while the member restarts. If the cmdlet is interrupted, run it again. To move a member to a different host, use Repair-EtcdMember -Address.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
@@ -23459,7 +23473,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
           <maml:description>
-            <maml:para>The new IPv4 or IPv6 address. The member's host must already have it.</maml:para>
+            <maml:para>The new IPv4 or IPv6 address. The member's host must already have it, and must still have the old one.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23829,7 +23843,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
         <maml:description>
-          <maml:para>The new IPv4 or IPv6 address. The member's host must already have it.</maml:para>
+          <maml:para>The new IPv4 or IPv6 address. The member's host must already have it, and must still have the old one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -27573,6 +27587,7 @@
       <maml:para>With -Topology, the cmdlet compares the hash of the snapshot's data with the hash that the running members compute for the same revision. The HashCheck property is then Match, Mismatch or Compacted. Compacted means that the members have already compacted that revision. Compacted does not indicate a problem with the file.</maml:para>
       <maml:para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that member's etcd image. The cmdlet checks the data hash and the keys of the temporary etcd, and tests a write. It then stops and removes the temporary etcd.</maml:para>
       <maml:para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in /var/lib on the host: twice the snapshot size plus 1 GiB. The host also needs ctr, podman or docker.</maml:para>
+      <maml:para>With -Usage, the cmdlet instead lists what fills the database: the keys and bytes of each Kubernetes resource type, and then of each namespace, largest first. Size is the current data, which you must delete to free its space. OldSize is the old revisions, which a compaction removes. Keys outside /registry are grouped by their first path segment. No values and no object names are shown.</maml:para>
       <maml:para>Use Format-List to see all details of a snapshot, such as its members, alarms and versions. The details include the hashes that "etcdctl snapshot status" and "etcdctl endpoint hashkv" report.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
@@ -27828,6 +27843,77 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdSnapshot</maml:name>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
+          <maml:name>LiteralPath</maml:name>
+          <maml:description>
+            <maml:para>The paths of the snapshot files. Wildcards are not expanded.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Usage</maml:name>
+          <maml:description>
+            <maml:para>Lists the keys and bytes in each snapshot by Kubernetes resource type and by namespace, largest first. A damaged snapshot is an error.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Boot</maml:name>
+          <maml:description>
+            <maml:para>Also starts a temporary etcd from the snapshot on a member's host. Requires -Topology.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BootMember</maml:name>
+          <maml:description>
+            <maml:para>The member on whose host the temporary etcd starts. This parameter implies -Boot. The default is a healthy follower.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>a healthy follower</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Test-EtcdSnapshot</maml:name>
         <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Path</maml:name>
           <maml:description>
@@ -27933,6 +28019,77 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
       </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Test-EtcdSnapshot</maml:name>
+        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Path</maml:name>
+          <maml:description>
+            <maml:para>The paths of the snapshot files. Wildcards are allowed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Usage</maml:name>
+          <maml:description>
+            <maml:para>Lists the keys and bytes in each snapshot by Kubernetes resource type and by namespace, largest first. A damaged snapshot is an error.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Boot</maml:name>
+          <maml:description>
+            <maml:para>Also starts a temporary etcd from the snapshot on a member's host. Requires -Topology.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BootMember</maml:name>
+          <maml:description>
+            <maml:para>The member on whose host the temporary etcd starts. This parameter implies -Boot. The default is a healthy follower.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>a healthy follower</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
     </command:syntax>
     <command:parameters>
       <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
@@ -27970,6 +28127,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Usage</maml:name>
+        <maml:description>
+          <maml:para>Lists the keys and bytes in each snapshot by Kubernetes resource type and by namespace, largest first. A damaged snapshot is an error.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Boot</maml:name>
@@ -28079,6 +28248,15 @@
       </command:returnValue>
       <command:returnValue>
         <dev:type>
+          <maml:name>EtcdHa.EtcdSnapshotUsage</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The space that one resource type or one namespace uses in a snapshot. The sizes include keys and values, but not the unused space in the database's pages.</maml:para>
+        </maml:description>
+      </command:returnValue>
+      <command:returnValue>
+        <dev:type>
           <maml:name>System.Boolean</maml:name>
           <maml:uri />
         </dev:type>
@@ -28113,7 +28291,15 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 4: Fail a script if a snapshot is not valid ----------</maml:title>
+        <maml:title>---------- Example 4: Find out what fills the database ----------</maml:title>
+        <dev:code>Backup-EtcdCluster ./etcd.yaml ./backups | Test-EtcdSnapshot -Usage</dev:code>
+        <dev:remarks>
+          <maml:para>The list is computed on the workstation. The command also works while the NOSPACE alarm is active.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 5: Fail a script if a snapshot is not valid ----------</maml:title>
         <dev:code>if (-not (Test-EtcdSnapshot ./backups/*.db -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
           <maml:para>With -Quiet, the cmdlet returns $true if every file passes the integrity check.</maml:para>
