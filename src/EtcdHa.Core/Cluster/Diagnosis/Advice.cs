@@ -80,7 +80,12 @@ internal sealed class Advice(ClusterFacts facts)
     {
         if (proposal is { Helps: true, Request: { } other } && !ManagerRule.Allows(facts.Topology, other))
         {
-            return facts.Migration is null ? WithOtherTool(proposal, other) : null;
+            return SafetyRules.OfOtherTool(facts, other)?.Id switch
+            {
+                null => WithOtherTool(proposal, other),
+                EtcdError.LocalStateStale => Allowed(Commands.Refresh()),
+                _ => null,
+            };
         }
 
         if (!IsPossible(proposal))

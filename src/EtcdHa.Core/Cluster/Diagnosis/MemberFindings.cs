@@ -207,13 +207,15 @@ internal static class MemberFindings
             return WithoutLock(facts, member);
         }
 
-        // Only the other tool can set up a new host, and kubeadm refuses to while the cluster has a dead member.
-        if (address is not null && facts.Topology.ManagedBy != EtcdManager.EtcdHa)
+        // Only the other tool can set up a new host or replace a host's CA, and kubeadm refuses to while the cluster has a dead member.
+        bool hasOtherCa = advice.OwnRefusal(repair) is { Id: EtcdError.HostCaMismatch };
+        if ((address is not null || hasOtherCa) && facts.Topology.ManagedBy != EtcdManager.EtcdHa)
         {
-            return [advice.Commands.Remove(member) with { Description = $"Remove {member} from the cluster, so that a new host can join." }];
+            Proposal remove = advice.Commands.Remove(member);
+            return [remove with { Description = $"Remove {member} from the cluster, so that a new host can join." }];
         }
 
-        if (advice.OwnRefusal(repair) is { Id: EtcdError.HostCaMismatch })
+        if (hasOtherCa)
         {
             return [.. advice.FirstAllowed(Proposals.ReplaceCa(member), Proposals.Clear(member))];
         }

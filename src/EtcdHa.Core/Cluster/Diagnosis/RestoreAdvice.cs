@@ -17,7 +17,7 @@ internal static class RestoreAdvice
         ClusterFacts facts = advice.Facts;
         EtcdMember[] unreachable = [.. facts.Unreachable];
         IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first ? [first, .. OfLastSurvivor(advice)] : Restores(advice);
-        if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
+        if (facts.Topology.ManagedBy != EtcdManager.EtcdHa && !facts.CanLock)
         {
             // New hosts would take the cluster away from its manager, so that option comes last.
             proposals = proposals.OrderBy(p => p.Request is null);
@@ -37,12 +37,7 @@ internal static class RestoreAdvice
         if (!advice.Facts.CanLock)
         {
             EtcdMember[] lost = [.. facts.Topology.Members.Where(m => !facts.CanChange(m))];
-            if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
-            {
-                return OnNewHosts(advice);
-            }
-
-            Proposal replace = Proposals.Manual(
+            Proposal replace = facts.Topology.ManagedBy != EtcdManager.EtcdHa ? OnNewHosts(advice) : Proposals.Manual(
                 $"Set up new hosts for {Proposals.Names(lost)}, and put their addresses in the topology. A restore needs a host for more "
                 + "than half of the members. Then run Get-EtcdRecoveryOption.", lost);
             return LocalStateFindings.Unconfirmed(facts) is null ? replace
@@ -54,13 +49,14 @@ internal static class RestoreAdvice
             return null;
         }
 
-        // A restore needs a running kubelet, but that would start the member.
-        if (facts.OwnHosts.FirstOrDefault(h => h.Etcd is { IsKubeletRunning: false, Manifest: not null } && facts.HoldsLostData(h.Member))
-            is { } survivor)
+        // A restore needs a running kubelet, but that would start the member. A stacked member without data could start an empty cluster.
+        bool MustNotStart(InspectedHost host)
+            => facts.HoldsLostData(host.Member) || (facts.Topology.ManagedBy == EtcdManager.Kubeadm && host.ClusterId is null);
+        if (facts.OwnHosts.FirstOrDefault(h => h.Etcd is { IsKubeletRunning: false, Manifest: not null } && MustNotStart(h)) is { } held)
         {
             return Proposals.Manual(
-                $"On {survivor.Member}, run 'mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath} && systemctl start kubelet', "
-                + "so that the kubelet runs without etcd. Then run Get-EtcdCluster again.", survivor.Member);
+                $"On {held.Member}, run 'mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath} && systemctl start kubelet', "
+                + "so that the kubelet runs without etcd. Then run Get-EtcdCluster again.", held.Member);
         }
 
         EtcdMember[] idle = [.. facts.OwnHosts.Where(h => !h.Etcd.IsKubeletRunning).Select(h => h.Member)];

@@ -24,7 +24,11 @@ internal static class BootstrapRule
             Auxiliary or ConfigureClients or ScheduleBackups or UninstallCluster or Restore or Migrate => [],
             _ => empty,
         };
-        bool CouldFormCluster() => startable.Length >= facts.Majority || startable.Any(h => CanBootstrap(h, startable));
+
+        // The node of kubeadm init bootstraps without any other member. Refusing to start the others would only keep the quorum lost.
+        bool IsUnaffected(InspectedHost host) => facts.Topology.ManagedBy == EtcdManager.Kubeadm && !request.IsTarget(host.Member)
+            && host.Etcd.Settings?["initial-cluster"]?.Contains(',', StringComparison.Ordinal) == false;
+        bool CouldFormCluster() => startable.Length >= facts.Majority || startable.Any(h => !IsUnaffected(h) && CanBootstrap(h, startable));
         if (!facts.IsBootstrapped || !CouldFormCluster())
         {
             return null;

@@ -48,8 +48,8 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             => Step($"kubeadm configures the kubelet. To start it, run on {Names(request.Targets)}:", "systemctl enable --now kubelet"),
         { Operation: ClusterOperation.ConfigureClients }
             => "Each API server uses the member on its own node, so there are no endpoints to update.",
-        _ when request.Targets.All(member => facts.HostOf(member) is { IsInstalled: false, ClusterId: not null }) => Step(
-            $"On {Names(request.Targets)}, create the manifest again. The member keeps its data:", "kubeadm init phase etcd local"),
+        _ when request.Targets.All(member => facts.HostOf(member) is { IsInstalled: false, ClusterId: not null })
+            => CreateManifest(request.Targets),
         _ => Steps(
             Step(
                 "kubeadm generates the manifests. Set etcd's flags in etcd.local.extraArgs of its ClusterConfiguration:",
@@ -60,6 +60,17 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     private static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
 
     private static string Words(IEnumerable<EtcdMember> members) => string.Join(' ', members.Select(member => Word(member.Name)));
+
+    // Without a configuration file, kubeadm uses its default data directory, and etcd would start an empty cluster there.
+    private string CreateManifest(IReadOnlyList<EtcdMember> members)
+    {
+        string directory = facts.Topology.DataDirectory;
+        string config = directory == EtcdTopology.DefaultDataDirectory ? "" : $" --config <file with etcd.local.dataDir {directory}>";
+        return Step(
+            $"On {Names(members)}, create the manifest again. If the node was set up with a kubeadm configuration file, pass that file "
+                + "with --config. The member keeps its data:",
+            $"kubeadm init phase etcd local{config}");
+    }
 
     private string MoveDataAside(IReadOnlyList<EtcdMember> members)
     {

@@ -27,6 +27,19 @@ internal static class SafetyRules
             ?? BackupProtectionRule.Refusal(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 
+    /// <summary>
+    /// Returns the error of the first rule that also holds if the operator does the operation with kubeadm or systemd, or null. Those tools
+    /// check nothing. The rules about the workstation's files do not apply, because the tools do not use them.
+    /// </summary>
+    public static EtcdHaException? OfOtherTool(ClusterFacts facts, ChangeRequest request)
+        => UnfinishedRule.OfMigration(facts, request)
+            ?? UnfinishedRule.OfRestore(facts, request)
+            ?? FreshnessRule.OfClusterId(facts, request)
+            ?? HostIdentityRule.Refusal(facts, request)
+            ?? BootstrapRule.OfQuorum(facts, request)
+            ?? BootstrapRule.OfMember(facts, request)
+            ?? (request is MembershipRequest ? request.OwnRefusal(facts) : null);
+
     // The quorum guard repeats this check before it stops or starts a member. Checking here lets the command fail before any change.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)
     {
