@@ -92,7 +92,7 @@ public sealed class DataLossFindingTests
     }
 
     [Fact]
-    public void A_read_only_cluster_with_a_lower_revision_than_its_backup_has_lost_data()
+    public void A_stacked_cluster_with_a_lower_revision_than_its_backup_has_lost_data()
     {
         EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
         ClusterFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Topology = stacked } }) with
@@ -105,6 +105,7 @@ public sealed class DataLossFindingTests
         EtcdFinding finding = ClusterDiagnosis.Of(Emptied(facts, 265)).Single(f => f.Id == EtcdFindingId.ClusterDataLost);
 
         Wording.Mentions(finding.Actions[0].Description, "old.db");
+        Assert.EndsWith("-ClusterName prod -Rollback", finding.Actions[0].Command, StringComparison.Ordinal);
         Assert.Equal("Clear-EtcdAlarm", finding.Actions[^1].Cmdlet);
     }
 

@@ -9,24 +9,32 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// <summary>
 /// Checks the guard and the diagnosis in every state of three members, and in a sample of the states of five. In each state, the guard must
 /// refuse what breaks a rule of the architecture, and following the advice must lead to a healthy cluster without a refused command.
+/// The cluster is either one that EtcdHa manages, or a stacked one.
 /// </summary>
 public sealed class DecisionTests(ITestOutputHelper output)
 {
     private const int MaxCommands = 6;
 
-    public static MatrixTheoryData<string, string> Situations { get; } = new(Enum.GetNames<Unfinished>(), Enum.GetNames<Workstation>());
+    public static IEnumerable<TheoryDataRow<string, string, bool>> Situations =>
+        from unfinished in Enum.GetValues<Unfinished>()
+        from workstation in Enum.GetNames<Workstation>()
+        from isStacked in (bool[])[false, true]
+        where !isStacked || ModelCluster.CanBeStacked(unfinished)
+        select new TheoryDataRow<string, string, bool>(unfinished.ToString(), workstation, isStacked);
 
     [Theory]
     [Soak]
     [MemberData(nameof(Situations))]
-    public void Every_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(string unfinished, string workstation)
-        => Check(StatesOfThree(unfinished, workstation), MaxCommands);
+    public void Every_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(
+        string unfinished, string workstation, bool isStacked)
+        => Check(StatesOfThree(unfinished, workstation, isStacked), MaxCommands);
 
     [Theory]
     [Integration]
     [MemberData(nameof(Situations))]
-    public void Every_seventh_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(string unfinished, string workstation)
-        => Check(Tier.Sample(StatesOfThree(unfinished, workstation), 7), MaxCommands);
+    public void Every_seventeenth_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(
+        string unfinished, string workstation, bool isStacked)
+        => Check(Tier.Sample(StatesOfThree(unfinished, workstation, isStacked), 17), MaxCommands);
 
     [Fact]
     public void Sampled_states_of_three_members_are_guarded_and_can_be_recovered_by_the_advice()
@@ -37,16 +45,26 @@ public sealed class DecisionTests(ITestOutputHelper output)
     public void Sampled_states_of_five_members_are_guarded_and_can_be_recovered_by_the_advice()
         => Check(Sample(10_000, members: 5), MaxCommands + 2);
 
-    private static IEnumerable<ModelCluster> StatesOfThree(string unfinished, string workstation) => ModelCluster.AllOfThree()
-        .Select(hosts => new ModelCluster(hosts, Enum.Parse<Unfinished>(unfinished), Enum.Parse<Workstation>(workstation)));
+    private static IEnumerable<ModelCluster> StatesOfThree(string unfinished, string workstation, bool isStacked)
+    {
+        IEnumerable<ModelCluster> states = ModelCluster.AllOfThree()
+            .Select(hosts => new ModelCluster(hosts, Enum.Parse<Unfinished>(unfinished), Enum.Parse<Workstation>(workstation)));
+
+        // The first node of a stacked cluster has another manifest than the others, so each host takes that place once.
+        return !isStacked ? states :
+            from state in states
+            from first in state.Indexes.DistinctBy(i => state.Hosts[i])
+            select (state with { Hosts = [.. state.Hosts[first..], .. state.Hosts[..first]] }).Stacked();
+    }
 
     // Half of the sampled hosts are healthy. Otherwise, almost no sampled cluster would have a quorum.
     private static IEnumerable<ModelCluster> Sample(int count, int members)
     {
         var random = new Random(25);
-        return Enumerable.Range(0, count).Select(_ => new ModelCluster(
+        IEnumerable<ModelCluster> states = Enumerable.Range(0, count).Select(_ => new ModelCluster(
             [.. Enumerable.Range(0, members).Select(_ => random.Next(2) == 0 ? ModelHost.Healthy : Any(ModelCluster.HostStates))],
             Any(Enum.GetValues<Unfinished>()), Any(Enum.GetValues<Workstation>())));
+        return states.Select((state, i) => i % 2 == 0 && ModelCluster.CanBeStacked(state.Unfinished) ? state.Stacked() : state);
 
         T Any<T>(T[] values) => values[random.Next(values.Length)];
     }
@@ -98,7 +116,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
         facts ??= ModelFacts.Of(state);
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
         var model = new ModelOperator(state, facts);
-        bool isDone = state is
+        bool isDone = !state.Hosts.Any(h => h.IsControlPlaneStopped) && state is
         {
             IsHealthy: true,
             Unfinished: Unfinished.None or Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped,
@@ -143,6 +161,12 @@ public sealed class DecisionTests(ITestOutputHelper output)
             Refuses(host.Data != state.Expected, "rule 4: a member is installed without its data", [i], Install);
         }
 
+        Refuses(
+            state.IsStacked, "what kubeadm has installed is changed", all,
+            Install, Upgrade, AddMember, RenewCertificates, RotateCa, ConfigureKubelet, UninstallCluster);
+        Refuses(
+            state.IsStacked && state.Hosts[0] is { IsReachable: true, Data: Data.Empty, Pod: not Pod.NoManifest },
+            "rule 4: the node of kubeadm init is started without its data", [0], Operate);
         int empty = reachable.Count(i => state.Hosts[i].Data == Data.Empty);
         Refuses(2 * empty > all.Length, "rule 4: a majority without data can be started", all, Operate, Upgrade, RotateCa);
         Refuses(

@@ -287,15 +287,15 @@ public sealed class FindingTests
     [Theory]
     [InlineData("NOSPACE")]
     [InlineData("CORRUPT")]
-    public void No_action_for_an_alarm_names_a_command_that_a_read_only_cluster_refuses(string alarm)
+    public void An_alarm_of_a_stacked_cluster_is_cleared_and_no_action_names_a_refused_command(string alarm)
     {
         EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
         ClusterFacts facts = WithHealth(Healthy with { Topology = stacked }, health => health with { Alarms = [alarm] });
 
         EtcdFinding finding = ClusterDiagnosis.Of(facts).Single(f => f.Id == AlarmActive);
 
-        Assert.DoesNotMatch("Clear-EtcdAlarm|Install-EtcdCluster|other problems", string.Join('\n', finding.Actions));
-        Assert.NotEmpty(finding.Actions);
+        Assert.DoesNotMatch("Install-EtcdCluster|other problems", string.Join('\n', finding.Actions));
+        Assert.Equal("Clear-EtcdAlarm", finding.Actions[0].Cmdlet);
     }
 
     [Fact]
@@ -313,7 +313,8 @@ public sealed class FindingTests
 
     [Theory]
     [InlineData(EtcdManager.EtcdHa, true)]
-    [InlineData(EtcdManager.Kubeadm, false)]
+    [InlineData(EtcdManager.Kubeadm, true)]
+    [InlineData(EtcdManager.Systemd, false)]
     public void An_error_recommends_a_command_only_if_the_command_would_not_be_refused(EtcdManager manager, bool isRecommended)
     {
         EtcdClusterException error = new(EtcdError.DefragmentationTooSlow, "infra0", 90);

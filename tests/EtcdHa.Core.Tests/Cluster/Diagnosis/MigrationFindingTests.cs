@@ -4,7 +4,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
-/// <summary>The status of a read-only cluster before, during and after its migration.</summary>
+/// <summary>The status of a stacked cluster before, during and after its migration.</summary>
 public sealed class MigrationFindingTests
 {
     private static readonly MigrationRecord Move = new(["new0=10.0.1.1", "new1=10.0.1.2"]);
@@ -74,9 +74,8 @@ public sealed class MigrationFindingTests
     }
 
     [Fact]
-    public void The_status_of_a_read_only_cluster_names_no_command_that_is_refused()
-        => Assert.DoesNotMatch(
-            "Copy-EtcdClientFiles|Register-EtcdBackupSchedule", string.Join('\n', ClusterStatus.Of(Stacked(null, Up, Up, Up)).Notes));
+    public void The_status_of_a_stacked_cluster_names_no_command_that_is_refused()
+        => Assert.DoesNotMatch("Copy-EtcdClientFiles", string.Join('\n', ClusterStatus.Of(Stacked(null, Up, Up, Up)).Notes));
 
     [Fact]
     public void The_summary_shows_the_address_of_a_member_that_is_not_in_the_topology()

@@ -69,7 +69,11 @@ internal readonly record struct ModelHost(Role Role, Data Data, Pod Pod, bool Is
 
     public bool IsUsable => IsReachable && Data != Data.Foreign;
 
-    public override string ToString() => $"{Role}/{Data}/{Pod}{(IsReachable ? "" : "/unreachable")}";
+    /// <summary>Whether a restore has moved the manifest of a stacked node's API server away.</summary>
+    public bool IsControlPlaneStopped { get; init; }
+
+    public override string ToString()
+        => $"{Role}/{Data}/{Pod}{(IsReachable ? "" : "/unreachable")}{(IsControlPlaneStopped ? "/no API server" : "")}";
 }
 
 /// <summary>The true state of a cluster. The model uses none of the module's rules.</summary>
@@ -91,6 +95,9 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
            ]
            select host,
     ];
+
+    /// <summary>Whether kubeadm manages the members. The first host is then the node of kubeadm init.</summary>
+    public bool IsStacked { get; init; }
 
     /// <summary>The data that has the cluster ID of the topology.</summary>
     public Data Expected => Workstation == Workstation.OldClusterId ? Data.Older : Data.Own;
@@ -127,6 +134,17 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
         from c in Enumerable.Range(b, HostStates.Length - b)
         select new[] { HostStates[a], HostStates[b], HostStates[c] };
 
+    /// <summary>EtcdHa neither upgrades a stacked cluster nor rotates its CA.</summary>
+    public static bool CanBeStacked(Unfinished unfinished)
+        => unfinished is Unfinished.None or Unfinished.RestorePrepared or Unfinished.RestoreSwapped or Unfinished.Repair;
+
+    /// <summary>Returns the same state on control plane nodes. An unfinished restore has stopped their API servers.</summary>
+    public ModelCluster Stacked()
+    {
+        bool isRestoring = Unfinished is Unfinished.RestorePrepared or Unfinished.RestoreSwapped;
+        return With(Indexes, h => h with { IsControlPlaneStopped = isRestoring && h.Data != Data.Foreign }) with { IsStacked = true };
+    }
+
     /// <summary>Returns a member's role in the cluster with the given data. Before the restore, all members were voters.</summary>
     public Role RoleIn(Data data, int index) => data == Data.Older ? Role.Voter : Hosts[index].Role;
 
@@ -145,7 +163,7 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
     public ModelCluster With(IEnumerable<int> members, Func<ModelHost, ModelHost> change)
         => this with { Hosts = [.. Hosts.Select((host, i) => members.Contains(i) ? change(host) : host)] };
 
-    public override string ToString() => $"{string.Join(", ", Hosts)}; {Unfinished}; {Workstation}";
+    public override string ToString() => $"{string.Join(", ", Hosts)}; {Unfinished}; {Workstation}{(IsStacked ? "; stacked" : "")}";
 
     private bool Votes(Data data, int index)
         => Hosts[index].Data == data && Hosts[index].Pod == Pod.Running && RoleIn(data, index) == Role.Voter;

@@ -29,14 +29,14 @@ internal static class ModelFacts
     private static readonly Dictionary<(string, string), PlacedCertificate> OldLeaves = Issue(Ca, Make.Now.AddHours(-1));
     private static readonly Dictionary<(string, string), PlacedCertificate> ForeignLeaves = Issue(OtherCa, Make.Now);
 
-    private static readonly ConcurrentDictionary<(int, Data), EtcdTopology> Topologies = new();
-    private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation), InspectedHost> Hosts = new();
+    private static readonly ConcurrentDictionary<(int, Data, bool), EtcdTopology> Topologies = new();
+    private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation, bool), InspectedHost> Hosts = new();
 
     /// <param name="model">The true state.</param>
     /// <param name="change">Changes each host in a way that the model cannot express.</param>
     public static ClusterFacts Of(ModelCluster model, Func<InspectedHost, InspectedHost>? change = null)
     {
-        EtcdTopology topology = TopologyOf(model.Hosts.Length, model.Expected);
+        EtcdTopology topology = TopologyOf(model, model.Expected);
         int[] reachable = [.. model.Indexes.Where(i => model.Hosts[i].IsReachable)];
         StagedFacts staged = new(StagingPath)
         {
@@ -50,6 +50,7 @@ internal static class ModelFacts
         IEnumerable<InspectedHost> hosts = reachable.Select(i => HostOf(model, i) with
         {
             FreeBytes = 10L << 30,
+            IsControlPlaneStopped = model.Hosts[i].IsControlPlaneStopped,
             Log = model.IsRejected(i) ? "the member has been permanently removed from the cluster" : "",
             Position = model.Hosts[i].Data == Data.Empty ? null : new(RevisionOf(model.Hosts[i].Data), 1, 1),
         });
@@ -88,7 +89,10 @@ internal static class ModelFacts
     private static Dictionary<(string, string), PlacedCertificate> Issue(PemWithKey ca, DateTimeOffset time)
         => Members.ToDictionary(m => (m.Name, Peer), m => new PlacedCertificate(Make.Leaf(ca, Make.Profile(Peer, m), time).Pem, time));
 
-    private static EtcdTopology TopologyOf(int size, Data data) => Topologies.GetOrAdd((size, data), _ =>
+    private static EtcdTopology TopologyOf(ModelCluster model, Data data)
+        => Topologies.GetOrAdd((model.Hosts.Length, data, model.IsStacked), _ => NewTopology(model, data));
+
+    private static EtcdTopology NewTopology(ModelCluster model, Data data)
     {
         EtcdTopology topology = new()
         {
@@ -98,16 +102,24 @@ internal static class ModelFacts
             ImageTag = "3.5.16-0",
             KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256,
             InitialClusterToken = $"token-{data}",
-            Members = Members[..size],
+            Members = Members[..model.Hosts.Length],
         };
-        return topology with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(topology)), ClusterUid = Uid };
-    });
+        topology = topology with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(topology)), ClusterUid = Uid };
+        return model.IsStacked ? topology with { ManagedBy = EtcdManager.Kubeadm, InitialClusterToken = null } : topology;
+    }
+
+    // kubeadm lists only the members up to the one that joins. kubeadm init leaves out --initial-cluster-state, whose default is "new".
+    private static string KubeadmManifest(EtcdTopology topology, int index)
+    {
+        string manifest = EtcdManifest.Write(topology with { Members = Members[..(index + 1)] }, Members[index]);
+        return index == 0 ? manifest.Replace("    - --initial-cluster-state=existing\n", "", StringComparison.Ordinal) : manifest;
+    }
 
     private static InspectedHost HostOf(ModelCluster model, int index)
     {
         Pod etcd = model.IsRejected(index) ? Pod.Exited : model.Hosts[index].Pod;
         return Hosts.GetOrAdd(
-            (model.Hosts.Length, index, model.Hosts[index].Data, etcd, model.Unfinished, model.Workstation),
+            (model.Hosts.Length, index, model.Hosts[index].Data, etcd, model.Unfinished, model.Workstation, model.IsStacked),
             _ => Inspect(model, index, etcd));
     }
 
@@ -117,10 +129,10 @@ internal static class ModelFacts
         Data data = model.Hosts[index].Data;
         int size = model.Hosts.Length;
         Unfinished unfinished = data == Data.Foreign ? Unfinished.None : model.Unfinished;
-        EtcdTopology installed = TopologyOf(size, data == Data.Empty ? Data.Own : data);
+        EtcdTopology installed = TopologyOf(model, data == Data.Empty ? Data.Own : data);
 
         // The manifests of the first members keep --initial-cluster-state=new, which makes a host without data dangerous.
-        string manifest = EtcdManifest.Write(
+        string manifest = model.IsStacked ? KubeadmManifest(installed, index) : EtcdManifest.Write(
             installed with { ClusterId = null, ImageTag = model.IsHeld(index) ? "3.4.23-0" : "3.5.16-0" }, member);
         IReadOnlyList<string> command = ManifestDifference.CommandOf(manifest)!;
         EtcdProcess[] processes = etcd == Pod.Running
@@ -136,6 +148,7 @@ internal static class ModelFacts
             processes, processes, IsKubeletRunning: true, etcd is Pod.Running or Pod.Exited ? manifest : null, new(owner, $"{data} data"))
         {
             Stopped = etcd == Pod.Stopped ? manifest : null,
+            Kubeconfig = model.IsStacked ? "/etc/kubernetes/kubelet.conf" : null,
             DataIds = data == Data.Empty ? null : new WalMetadata((ulong)index + 1, Convert.ToUInt64(installed.ClusterId, 16)),
         };
         PlacedCertificate ownCa = unfinished is Unfinished.CaRotationHere or Unfinished.CaRotationElsewhere ? BothCas : CaFile;
@@ -173,7 +186,7 @@ internal static class ModelFacts
     private static ClusterView ViewOf(ModelCluster model, EtcdTopology topology)
     {
         Data? live = model.Live;
-        string? clusterId = live is null ? null : TopologyOf(model.Hosts.Length, live.Value).ClusterId;
+        string? clusterId = live is null ? null : TopologyOf(model, live.Value).ClusterId;
         string leader = $"{model.Indexes.FirstOrDefault(model.IsServing) + 1}";
         return new()
         {
@@ -219,7 +232,7 @@ internal static class ModelFacts
                 {
                     HasQuorum = isServing,
                     MemberId = id,
-                    ClusterId = TopologyOf(model.Hosts.Length, host.Data).ClusterId,
+                    ClusterId = TopologyOf(model, host.Data).ClusterId,
                     LeaderId = follows ? leader : null,
                     Version = model.IsHeld(i) ? "3.4.23" : "3.5.16",
                     Warning = host.Data == model.Expected ? "" : "another cluster ID",

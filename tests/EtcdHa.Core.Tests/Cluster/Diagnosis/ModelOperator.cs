@@ -1,5 +1,7 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
@@ -23,8 +25,13 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     public ModelCluster? Run(EtcdFinding finding, EtcdAction action, bool hostsReturn)
     {
         int[] members = Indexes(action.Parameters.GetValueOrDefault("Member"));
+        bool installs = action.Parameters.ContainsKey("Address") || action.Cmdlet
+            is "Install-EtcdCluster" or "Uninstall-EtcdMember" or "Update-EtcdCluster" or "Update-EtcdCertificateAuthority";
+        Require(!model.IsStacked || !installs, "EtcdHa changes what kubeadm has installed");
         return action.Cmdlet switch
         {
+            "" when model.IsStacked && Says(action, "sudo ") => OnNodes(action),
+            "" when model.IsStacked && Says(action, "-Address") => RestoreOnNewHosts(),
             "" => Manual(finding, action, hostsReturn),
             "Import-EtcdCluster" => Refresh(),
             "Start-EtcdMember" => Start(new StartRequest(MembersAt(members)), members, action),
@@ -32,6 +39,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             "Uninstall-EtcdMember" => Uninstall(members, action),
             "Repair-EtcdMember" => Repair(members[0], action),
             "Remove-EtcdMember" => Remove(members[0], action),
+            "Restore-EtcdCluster" when action.Parameters.ContainsKey("SingleMember") => RestoreAlone(action),
             "Restore-EtcdCluster" => RestoreFrom(action),
             "Update-EtcdCluster" => Finish(Upgrade, action),
             "Update-EtcdCertificateAuthority" => Finish(RotateCa, action),
@@ -43,6 +51,8 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         => [.. (names as IEnumerable<string> ?? (names is string name ? [name] : [])).Select(name => name[^1] - '0')];
 
     private static void Require(bool holds, string rule) => Assert.True(holds, rule);
+
+    private static bool Says(EtcdAction action, string text) => action.Description.Contains(text, StringComparison.Ordinal);
 
     // Submits the request that the cmdlet would create from the action's parameters.
     private void Submit(ChangeRequest request, EtcdAction action)
@@ -88,9 +98,41 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         }
 
         // With a quorum, the operator runs etcdctl member remove. Otherwise the operator provides new hosts.
+        Require(!model.IsStacked || model.Live is not null, "a node cannot join a stacked cluster that has no quorum");
         return model.Live == Data.Own
             ? model.With(members, h => h with { Role = Role.Removed })
             : model.With(members, h => new(h.Role, Data.Empty, Pod.NoManifest));
+    }
+
+    // No guard checks these commands. They do what they say, whatever the state of the cluster.
+    private ModelCluster OnNodes(EtcdAction action)
+    {
+        int[] members = Indexes(action.Members);
+        Require(members.Length > 0 && members.All(i => model.Hosts[i].IsUsable), "the commands are for a host that is unusable");
+        if (Says(action, "sudo kubeadm init phase etcd local"))
+        {
+            Require(members.All(i => model.Hosts[i].Data == model.Expected), "kubeadm's manifest would start a separate cluster");
+            Require(members.All(i => model.Hosts[i].Pod == Pod.NoManifest), "kubeadm would overwrite a manifest");
+            return model.With(members, h => h with { Pod = Pod.Running });
+        }
+
+        if (Says(action, $"mv {StoppedControlPlane.Folder}/*.yaml"))
+        {
+            Require(members.All(i => model.Hosts[i].Data == model.Live), "an API server would use other data than the cluster's");
+            return model.With(members, h => h with { IsControlPlaneStopped = false });
+        }
+
+        Require(
+            Says(action, $"sudo mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}") && Says(action, "sudo mv -T "),
+            $"these commands do not bring a member back: {action}");
+        return MoveDataAside(members, pod => pod == Pod.NoManifest ? pod : Pod.Stopped);
+    }
+
+    // EtcdHa manages the new hosts.
+    private ModelCluster RestoreOnNewHosts()
+    {
+        Require(model.Live is null && !HasNewest(model), "a backup is restored although the newest data is available");
+        return new([.. model.Hosts.Select(_ => ModelHost.Healthy)]);
     }
 
     // The refresh adopts the cluster that has a quorum, or else the cluster ID of the majority. Without a majority, it keeps the topology's
@@ -121,7 +163,12 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     private ModelCluster Uninstall(int[] members, EtcdAction action)
     {
         Submit(new UninstallRequest(MembersAt(members), EndsCluster: false), action);
-        ModelCluster next = model.With(members, h => h with { Data = Data.Empty, Pod = Pod.NoManifest });
+        return MoveDataAside(members, _ => Pod.NoManifest);
+    }
+
+    private ModelCluster MoveDataAside(int[] members, Func<Pod, Pod> stop)
+    {
+        ModelCluster next = model.With(members, h => h with { Data = Data.Empty, Pod = stop(h.Pod) });
         Require(model.Live is null, "the cluster has a quorum");
         Require(HasNewest(next) || !HasNewest(model), "the last copy of the newest data is moved aside");
         return next;
@@ -136,7 +183,8 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         Require(
             model.Indexes.All(i => i == member || model.IsServing(i)) || (model.Hosts[member].Role == Role.Learner && model.Runs(member)),
             "etcd adds no member while another voter is down");
-        return Changed(model.With([member], _ => ModelHost.Healthy with { Data = model.Expected }), action);
+        ModelHost repaired = ModelHost.Healthy with { Data = model.Expected };
+        return Changed(model.With([member], h => repaired with { IsControlPlaneStopped = h.IsControlPlaneStopped }), action);
     }
 
     private ModelCluster Remove(int member, EtcdAction action)
@@ -158,16 +206,28 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private ModelCluster RestoreFrom(EtcdAction action)
     {
+        RequireRestore(action, onlyMember: null);
+        ModelHost[] hosts = [.. model.Hosts.Select(
+            h => h.IsUsable ? ModelHost.Healthy : h with { Role = Role.Voter, Data = h.Data == Data.Own ? Data.Older : h.Data })];
+        return new(hosts) { IsStacked = model.IsStacked };
+    }
+
+    private ModelCluster RestoreAlone(EtcdAction action)
+    {
+        RequireRestore(action, action.Parameters["FromMember"] as string);
+        return new([ModelHost.Healthy]) { IsStacked = model.IsStacked };
+    }
+
+    private void RequireRestore(EtcdAction action, string? onlyMember)
+    {
         int[] lost = Indexes(action.Parameters.GetValueOrDefault("LostMember"));
         int[] source = Indexes(action.Parameters.GetValueOrDefault("FromMember"));
-        Submit(new RestoreDataRequest(MembersAt(model.Indexes.Except(lost))), action);
+        Submit(new RestoreDataRequest(MembersAt(model.Indexes.Except(lost))) { OnlyMember = onlyMember }, action);
         Require(model.Live is null && action.DataLoss.Length > 0, "the cluster has a quorum, or the data loss is not stated");
         Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
         Require(
             !HasNewest(model) || (source is [var survivor] && model.Hosts[survivor].Data == Data.Own),
             "the first source is not the newest data");
-        return new([.. model.Hosts.Select(
-            h => h.IsUsable ? ModelHost.Healthy : h with { Role = Role.Voter, Data = h.Data == Data.Own ? Data.Older : h.Data })]);
     }
 
     private ModelCluster Finish(ClusterOperation operation, EtcdAction action)

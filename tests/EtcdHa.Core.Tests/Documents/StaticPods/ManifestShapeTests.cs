@@ -127,6 +127,21 @@ public sealed class ManifestShapeTests
             .Edit(topology, topology.Members[2]));
     }
 
+    [Theory]
+    [InlineData(EtcdManager.EtcdHa, false)]
+    [InlineData(EtcdManager.Kubeadm, true)]
+    public void A_repair_or_a_restore_keeps_the_image_only_of_a_stacked_member(EtcdManager manager, bool isKept)
+    {
+        (EtcdTopology topology, string[] manifests) = Import("comments");
+        EtcdTopology newer = topology with { ManagedBy = manager, ImageTag = "3.5.30-0", ImageDigest = null };
+        string found = EtcdPod.Parse(manifests[2])!.Image;
+
+        string edited = new KeptManifest(manifests[2], ManifestChange.Identity).Edit(newer, newer.Members[2])!;
+
+        Assert.NotEqual(found, EtcdImage.For(newer));
+        Assert.Equal(isKept ? found : EtcdImage.For(newer), EtcdPod.Parse(edited)!.Image);
+    }
+
     [Fact]
     public void A_restore_replaces_discovery_with_the_member_list()
     {

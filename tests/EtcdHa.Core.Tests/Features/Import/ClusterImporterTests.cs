@@ -93,7 +93,7 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
-    public async Task Stacked_etcd_and_a_systemd_service_are_imported_as_read_only()
+    public async Task Stacked_etcd_and_a_systemd_service_are_imported_with_their_manager()
     {
         await using TestCluster cluster = await BuiltAsync(1);
         async Task<EtcdManager?> ManagerAsync() => (await ImportAsync(cluster))?.Topology.ManagedBy;
@@ -227,7 +227,7 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
-    public async Task Stacked_etcd_stays_read_only_after_a_migration_has_switched_its_API_server()
+    public async Task Stacked_etcd_stays_with_kubeadm_after_a_migration_has_switched_its_API_server()
     {
         await using TestCluster cluster = await BuiltAsync(1);
         cluster.Host.Write(ApiServer, "    - --etcd-servers=https://10.0.1.1:2379\n");

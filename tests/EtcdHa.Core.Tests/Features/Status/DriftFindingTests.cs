@@ -37,7 +37,7 @@ public sealed class DriftFindingTests
     }
 
     [Fact]
-    public void A_read_only_cluster_may_have_any_image()
+    public void A_stacked_cluster_may_have_any_image()
         => Assert.Empty(Problems(WithOtherImage(Healthy with { Topology = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm } })));
 
     [Fact]

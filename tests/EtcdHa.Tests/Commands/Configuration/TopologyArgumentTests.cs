@@ -27,7 +27,7 @@ public sealed class TopologyArgumentTests : IDisposable
     }
 
     [Fact]
-    public void A_step_reports_a_read_only_cluster_before_it_checks_the_staging_folder()
+    public void A_step_reports_a_stacked_cluster_before_it_checks_the_staging_folder()
     {
         File.AppendAllText(_file, "managedBy: Kubeadm\n");
 

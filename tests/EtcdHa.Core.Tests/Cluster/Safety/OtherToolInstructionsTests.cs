@@ -1,0 +1,129 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+namespace EtcdHa.Core.Tests.Cluster.Safety;
+
+/// <summary>The commands that a refusal prints for a cluster that kubeadm or systemd manages. The member infra2 has the ID 3.</summary>
+public sealed class OtherToolInstructionsTests
+{
+    private static readonly ModelHost Up = ModelHost.Healthy;
+    private static readonly ClusterFacts Stacked = ModelFacts.Of(new ModelCluster([Up, Up, Up]).Stacked());
+    private static readonly IReadOnlyList<EtcdMember> Members = Stacked.Topology.Members;
+    private static readonly EtcdMember Last = Members[2];
+    private static readonly EtcdMember Moved = Last with { Address = "10.0.1.8" };
+
+    private static readonly ClusterFacts Services = Stacked with
+    {
+        Topology = Stacked.Topology with { ManagedBy = EtcdManager.Systemd, DataDirectory = "/srv/etcd" },
+        Hosts = [.. Stacked.Hosts.Select(host => host with { Unit = new("etcd-main.service", "active") })],
+    };
+
+    private static readonly Dictionary<string, ChangeRequest> Requests = new()
+    {
+        ["start"] = new StartRequest([Last]),
+        ["stop"] = new StopRequest([Last]),
+        ["restart"] = new RestartRequest(Members),
+        ["defragment offline"] = new DefragmentRequest([Last], IsOffline: true),
+        ["repair"] = new RepairMemberRequest(Last, Last),
+        ["restore a snapshot"] = new RestoreDataRequest(Members) { SnapshotPath = "/backups/prod.db" },
+        ["restore a survivor alone"] = new RestoreDataRequest([Last]) { OnlyMember = Last.Name, Survivor = Last.Name },
+        ["restore with a new host"] = new RestoreDataRequest([Last]) { ChangesHosts = true },
+        ["replace a host"] = new RepairMemberRequest(Last, Moved),
+        ["change an address"] = new ChangeMemberRequest(Last, Moved),
+        ["add"] = new AddMemberRequest(Members, new("infra3", "10.0.0.9")),
+        ["move the data aside"] = new UninstallRequest([Last], EndsCluster: false) { OnlyMovesData = true },
+        ["uninstall"] = new UninstallRequest([Last], EndsCluster: false),
+        ["change a flag"] = new(ClusterOperation.Install, Members),
+        ["renew"] = new(ClusterOperation.RenewCertificates, [Last]),
+        ["rotate the CA"] = new(ClusterOperation.RotateCa, Members),
+        ["upgrade"] = new(ClusterOperation.Upgrade, Members),
+        ["update the API servers"] = new(ClusterOperation.ConfigureClients, []),
+    };
+
+    [Theory]
+    [InlineData(EtcdManager.Kubeadm)]
+    [InlineData(EtcdManager.Systemd)]
+    public void Each_refusal_has_its_approved_instructions(EtcdManager manager) => Wording.Approve(
+        Refusals(manager).Select(refusal => $"{refusal.Name}: {refusal.Text}"));
+
+    [Theory]
+    [InlineData(EtcdManager.Kubeadm)]
+    [InlineData(EtcdManager.Systemd)]
+    public void Each_shell_command_has_a_line_of_its_own_that_is_never_wrapped(EtcdManager manager)
+    {
+        string[] commands =
+        [
+            .. Refusals(manager).SelectMany(refusal => refusal.Text.Split('\n'))
+                .Where(line => line.StartsWith(' ') || line.Contains("sudo", StringComparison.Ordinal)),
+        ];
+
+        Assert.Contains(commands, line => line.Length > 100);
+        Assert.All(commands, line =>
+        {
+            Assert.StartsWith("      sudo ", line, StringComparison.Ordinal);
+            Assert.Equal(line, Assert.Single(TerminalText.Wrap(line)));
+            Assert.Equal($"Run:\n{line}", TerminalText.WrapProse($"Run:\n{line}", width: 40, firstColumn: 10));
+        });
+    }
+
+    [Theory]
+    [InlineData("renew", "On infra2", "kubeadm certs renew etcd-server", "kubeadm certs renew apiserver-etcd-client")]
+    [InlineData("change a flag", "etcd.local.extraArgs", "edit configmap kubeadm-config", "infra0, infra1, infra2")]
+    [InlineData("uninstall", "On infra2", "kubeadm reset", "delete node infra2")]
+    [InlineData("replace a host", "Remove-EtcdMember", "delete node infra2", "--print-join-command")]
+    public void The_kubeadm_commands_name_the_nodes_of_this_cluster(string request, string first, string second, string third)
+        => Wording.Mentions(ManagerRule.Instructions(Stacked, Requests[request]), first, second, third);
+
+    [Theory]
+    [InlineData("stop", "On infra2", "systemctl stop etcd-main.service")]
+    [InlineData("repair", "--endpoints https://10.0.0.6:2379", "--key /etc/kubernetes/pki/etcd/peer.key member remove 3\n")]
+    [InlineData("repair", "mv -T /srv/etcd/member ", "member add infra2 --peer-urls https://10.0.0.8:2380")]
+    [InlineData("change an address", "member update 3 --peer-urls https://10.0.1.8:2380", "systemctl cat etcd-main.service")]
+    [InlineData("defragment offline", "etcdutl defrag --data-dir /srv/etcd\n", "systemctl start etcd-main.service")]
+    [InlineData("restore a snapshot", "/backups/prod.db", "--data-dir /srv/etcd/restored --name infra1 ")]
+    [InlineData("restore a snapshot", "--initial-cluster infra0=https://10.0.0.6:2380,infra1=", "--mark-compacted\n")]
+    [InlineData("restore a survivor alone", "--initial-cluster infra2=https://10.0.0.8:2380 ", "--skip-hash-check")]
+    public void The_systemd_commands_have_the_unit_the_paths_and_the_IDs_of_this_cluster(string request, string first, string second)
+        => Wording.Mentions(ManagerRule.Instructions(Services, Requests[request]), first, second);
+
+    [Fact]
+    public void The_only_stacked_member_changes_its_address_in_place()
+    {
+        ClusterFacts facts = ModelFacts.Of(new ModelCluster([Up]).Stacked());
+
+        string text = ManagerRule.Instructions(facts, new ChangeMemberRequest(Members[0], Members[0] with { Address = "10.0.1.6" }));
+
+        Wording.Mentions(text, "cd /etc/kubernetes/pki/etcd ", "member update 1 --peer-urls https://10.0.1.6:2380");
+        Assert.DoesNotContain("kubeadm reset", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("/var/lib/etcd", "sudo kubeadm init phase etcd local")]
+    [InlineData("/srv/etcd", "sudo kubeadm init phase etcd local --config <file with etcd.local.dataDir /srv/etcd>")]
+    public void A_new_manifest_from_kubeadm_uses_the_data_directory_of_the_member(string directory, string command)
+    {
+        ClusterFacts facts = ModelFacts.Of(new ModelCluster([Up, Up, Up with { Pod = Pod.NoManifest }]).Stacked());
+        facts = facts with { Topology = facts.Topology with { DataDirectory = directory } };
+
+        Assert.EndsWith(command, ManagerRule.Instructions(facts, new(ClusterOperation.Install, [Last])), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(EtcdManager.Kubeadm, "sudo kubeadm reset")]
+    [InlineData(EtcdManager.Systemd, "sudo systemctl disable --now etcd-main.service")]
+    public void A_healthy_member_is_not_removed(EtcdManager manager, string command)
+    {
+        EtcdHaException? refusal = new RemoveMemberRequest(Last).Refusal(FactsOf(manager));
+
+        Assert.Equal(EtcdError.ManagedByOtherTool, refusal?.Id);
+        Wording.Mentions(refusal?.RecommendedAction, "infra2", command);
+    }
+
+    private static ClusterFacts FactsOf(EtcdManager manager) => manager == EtcdManager.Kubeadm ? Stacked : Services;
+
+    private static IEnumerable<(string Name, string Text)> Refusals(EtcdManager manager) =>
+        from request in Requests.OrderBy(pair => pair.Key, StringComparer.Ordinal)
+        let refusal = ManagerRule.Refusal(FactsOf(manager), request.Value)
+        where refusal is not null
+        select (request.Key, refusal!.RecommendedAction);
+}
