@@ -228,6 +228,23 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
+    public void An_interrupted_rollback_of_a_stacked_cluster_resumes_and_starts_the_API_servers()
+    {
+        string root = clusters.Reset();
+        using var nodes = new StackedNodes(root);
+        _interrupter.Folder = OperatorFolder.Import(root + "/operator", "");
+        Write();
+        Folder.Succeed("T | Backup-EtcdCluster ./backups");
+        Witness.Ctl("ctl put acknowledged-after-the-backup yes");
+        _interrupter.Moments = [0, 2];
+
+        Interrupt("Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Rollback", () => { });
+
+        Assert.All(nodes.Hosts, nodes.RequireIntact);
+        RequireAcknowledgedKeys();
+    }
+
+    [LabFact]
     public void An_interrupted_restore_of_the_last_member_resumes()
     {
         Build();
@@ -396,10 +413,15 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
     private void RequireEndState()
     {
+        RequireAcknowledgedKeys();
+        Folder.RequireNoDrift();
+    }
+
+    private void RequireAcknowledgedKeys()
+    {
         Assert.All(
             Folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(),
             member => Assert.Equal((EtcdMemberState.Healthy, EtcdDataState.Consistent), (member.State, member.Consistency)));
         Assert.Equal(_keys, Witness.Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        Folder.RequireNoDrift();
     }
 }

@@ -8,6 +8,8 @@ internal static class ApiServer
 {
     public const string Manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
+    public const string RemovePrograms = "rm -rf /usr/local/bin/kube-apiserver /usr/local/bin/kubectl /run/apiserver* /run/configmap.*";
+
     private const string Program = """
         #!/bin/sh
         for argument; do
@@ -18,7 +20,7 @@ internal static class ApiServer
                 --etcd-keyfile=*) key=${argument#*=} ;;
             esac
         done
-        case $servers in *"$(cat /run/apiserver-refuses)"*) exit 1 ;; esac
+        case $servers in *"$(cat /run/apiserver-refuses || echo nothing)"*) exit 1 ;; esac
         reaches() {
             for url; do ! curl -fsS --max-time 3 --cacert "$ca" --cert "$certificate" --key "$key" "$url/health" || return 0; done
             false
@@ -111,6 +113,7 @@ internal static class ApiServer
         $"""
         rm -f {Manifest}
         while pgrep -x kube-apiserver; do sleep 0.2; done
-        rm -rf /etc/kubernetes/kube-apiserver.yaml.* /usr/local/bin/kube-apiserver /usr/local/bin/kubectl /run/apiserver* /run/configmap.*
+        rm -rf /etc/kubernetes/kube-apiserver.yaml.*
+        {RemovePrograms}
         """);
 }
