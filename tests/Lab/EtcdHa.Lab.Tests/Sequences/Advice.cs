@@ -21,11 +21,14 @@ internal sealed class Advice(Workstation workstation)
         .. Query($$"""
             foreach ($finding in (Get-EtcdCluster ./etcd.yaml -BackupPath '{{workstation.Backups}}').Findings) {
                 foreach ($action in $finding.Actions.Count ? $finding.Actions : @($null)) {
-                    $finding.Id, $finding.Severity, $finding.Member, $action.Condition, $action.Command,
+                    $finding.Id, $finding.Severity, $finding.Member, $action.Condition, $action.Command, ($action.Members -join ' '),
                         "$($finding.Evidence) / $($action.Description)" -join "`t"
                 }
             }
-            """).Select(line => line.Split('\t', 6)).Select(f => new AdvisedAction(f[0], f[1], f[2], f[3], f[4], f[5])),
+            """).Select(line => line.Split('\t', 7)).Select(f => new AdvisedAction(f[0], f[1], f[2], f[3], f[4], f[6])
+        {
+            Targets = f[5].Split(' ', StringSplitOptions.RemoveEmptyEntries),
+        }),
     ];
 
     private string[] Query(string script)
@@ -42,6 +45,30 @@ internal sealed class Advice(Workstation workstation)
 
 internal sealed record AdvisedAction(string Finding, string Severity, string Member, string Condition, string Command, string Evidence)
 {
+    private const string CreateManifest = "sudo kubeadm init phase etcd local";
+
+    // The lab has no kubeadm. The manifest that a command has moved aside last stands for the one that kubeadm would create.
+    private const string ReturnManifest = "mv \"$(ls /etc/kubernetes/etcd.yaml.*Z | tail -n 1)\" " + MemberData.Manifest;
+
+    /// <summary>The names of the members that the action concerns.</summary>
+    public IReadOnlyList<string> Targets { get; init; } = [];
+
+    /// <summary>The commands of a manual task, for each target's host; empty if there are none, or if they need Kubernetes.</summary>
+    public string[] ShellCommands
+    {
+        get
+        {
+            string[] lines =
+            [
+                .. Evidence.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.StartsWith("sudo ", StringComparison.Ordinal))
+                    .Select(line => line == CreateManifest ? ReturnManifest : line),
+            ];
+            bool needsKubernetes = lines.Any(
+                line => line.Contains("kubeadm ", StringComparison.Ordinal) || line.Contains("kubectl ", StringComparison.Ordinal));
+            return needsKubernetes || Targets.Count == 0 ? [] : lines;
+        }
+    }
+
     public bool IsProblem => Severity is "Warning" or "Critical";
 
     /// <summary>Whether this is the manual task that must precede a restore if half of the hosts are gone.</summary>

@@ -35,5 +35,7 @@ internal sealed class BootstrapHazard(int initialSize, InjectedFaults faults)
             => IsUnaffected(host) && _wiped.All(other => now[other].Manifest.Contains($"//{host.Address}:", StringComparison.Ordinal));
     }
 
-    private static bool MayBootstrap(HostFacts host) => host.Manifest.Contains("state=new", StringComparison.Ordinal);
+    // kubeadm init leaves out the flag, and etcd's default is "new".
+    private static bool MayBootstrap(HostFacts host)
+        => host.Manifest.Length > 0 && !host.Manifest.Contains("state=existing", StringComparison.Ordinal);
 }

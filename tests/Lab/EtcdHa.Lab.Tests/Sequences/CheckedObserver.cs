@@ -4,7 +4,7 @@ namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>Checks every observation against the rules that must hold at all times, and remembers which hosts have been used.</summary>
 internal sealed class CheckedObserver(
-    Observer observer, Workstation workstation, InjectedFaults faults, DataRules data, BackupRules backups, CaKeyRule caKey)
+    Observer observer, Workstation workstation, InjectedFaults faults, DataRules data, BackupRules backups, Action<Observation> checkFiles)
 {
     /// <summary>How long to wait for a state that a rule requires. A longer time only delays the report of a violation.</summary>
     public const int TimeoutSeconds = 20;
@@ -23,7 +23,7 @@ internal sealed class CheckedObserver(
         faults.SecondCluster?.RequireUntouched();
         data.Check(now);
         backups.Check(now);
-        caKey.Check(now, workstation.Topology);
+        checkFiles(now);
         return now;
     }
 

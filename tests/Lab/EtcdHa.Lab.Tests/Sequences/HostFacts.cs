@@ -35,6 +35,15 @@ internal sealed record HostFacts(LabHost Host)
 
     public bool HasClientFiles => Value("client").Length > 0;
 
+    /// <summary>Whether the API server's manifest is in the kubelet's folder.</summary>
+    public bool HasApiServer => Value("api-server").Length > 0;
+
+    /// <summary>The hashes of a node's certificates, kubelet files and API server manifest, wherever a restore has put that.</summary>
+    public string[] KubeadmFiles => Value("kubeadm-files").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The hash of a node's etcd manifest without the flags in <see cref="Manifest"/>; empty if there is no manifest.</summary>
+    public string ManifestHash => Value("manifest-hash");
+
     public bool IsDiskFull => Value("free-blocks") == "0";
 
     /// <summary>The files that contain a CA key.</summary>
@@ -66,6 +75,12 @@ internal sealed record HostFacts(LabHost Host)
             exists timer /etc/systemd/system/etcdha-backup.timer
             exists drop-in /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf
             exists client {{Commands.ControlPlaneDirectory}}/apiserver-etcd-client.crt
+            if [ -e /etc/kubernetes/kubelet.conf ]; then
+                exists api-server {{ApiServer.Manifest}}
+                echo kubeadm-files $({{StackedNodes.ListFiles}}) \
+                    $(cat /etc/kubernetes/manifests*/kube-apiserver.yaml | md5sum | cut -c1-32):kube-apiserver.yaml
+                [ ! -e {{MemberData.Manifest}} ] || echo manifest-hash $(grep -v -e --initial-cluster {{MemberData.Manifest}} | md5sum)
+            fi
             for file in ca.crt server.crt peer.crt healthcheck-client.crt healthcheck-client.key; do
                 echo $file $(base64 -w0 /etc/kubernetes/pki/etcd/$file)
             done

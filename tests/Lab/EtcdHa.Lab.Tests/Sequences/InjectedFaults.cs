@@ -7,7 +7,10 @@ namespace EtcdHa.Lab.Tests.Sequences;
 internal sealed class InjectedFaults(string root, string staging, string backups) : IDisposable
 {
     public static readonly IReadOnlyList<string> Names =
-        ["cut", "isolate", "split", "wipe", "reinstall", "reinstall-system", "fill-disk", "expire", "reuse", "reuse-old-host"];
+    [
+        "cut", "isolate", "split", "wipe", "reinstall", "reinstall-system", "fill-disk", "expire", "reuse", "reuse-old-host",
+        "stop-kubelet",
+    ];
 
     private readonly Stack<IDisposable> _undo = [];
     private readonly HashSet<LabHost> _unreachable = [];
@@ -47,6 +50,7 @@ internal sealed class InjectedFaults(string root, string staging, string backups
             "reinstall-system" => ReinstallSystem,
             "fill-disk" => FillDisk,
             "expire" => Expire,
+            "stop-kubelet" => StopKubelet,
             "reuse" or "reuse-old-host" => Reuse,
             _ => throw new ArgumentException($"There is no fault {fault}.", nameof(fault)),
         };
@@ -97,6 +101,9 @@ internal sealed class InjectedFaults(string root, string staging, string backups
         End();
         Parallel.ForEach(LabEnvironment.AllHosts(), DataDisk.Remove);
     }
+
+    // The fault outlasts End, so that the advice must start the kubelet.
+    private static void StopKubelet(LabHost host) => host.Root("systemctl stop kubelet");
 
     private void ReinstallSystem(LabHost host)
     {

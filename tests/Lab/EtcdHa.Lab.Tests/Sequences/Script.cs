@@ -9,11 +9,15 @@ internal sealed record Script(int Size, string Version, bool HasCaKeyHost, IRead
     /// <summary>Whether the guide's single steps build the cluster. They leave initial-cluster-state=new.</summary>
     public bool FollowsGuide { get; init; }
 
+    /// <summary>Whether the cluster is imported from <c>StackedNodes</c>. Every node then has the CA key, and
+    /// <see cref="HasCaKeyHost"/> says whether the import copies it.</summary>
+    public bool IsStacked { get; init; }
+
     public static Script Parse(string text)
     {
         string[] lines = text.Split([';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         string[] words = lines[0].Split(' ');
-        if (words is not ["cluster", string size, string version, "ca-key" or "no-ca-key", .. [] or ["guide"]])
+        if (words is not ["cluster", string size, string version, "ca-key" or "no-ca-key", .. [] or ["guide"] or ["stacked"]])
         {
             throw new FormatException($"A script starts with a line such as 'cluster 3 3.5.30 ca-key', not with '{lines[0]}'.");
         }
@@ -21,6 +25,7 @@ internal sealed record Script(int Size, string Version, bool HasCaKeyHost, IRead
         return new(int.Parse(size, CultureInfo.InvariantCulture), version, words[3] == "ca-key", [.. lines.Skip(1).Select(Step.Parse)])
         {
             FollowsGuide = words[^1] == "guide",
+            IsStacked = words[^1] == "stacked",
         };
     }
 
@@ -48,7 +53,8 @@ internal sealed record Script(int Size, string Version, bool HasCaKeyHost, IRead
     public override string ToString() => string.Join(
         "; ",
         [
-            $"cluster {Size} {Version} {(HasCaKeyHost ? "ca-key" : "no-ca-key")}{(FollowsGuide ? " guide" : "")}",
+            $"cluster {Size} {Version} {(HasCaKeyHost ? "ca-key" : "no-ca-key")}{(FollowsGuide ? " guide" : "")}"
+                + (IsStacked ? " stacked" : ""),
             .. Steps.Select(s => s.ToString()),
         ]);
 }

@@ -19,6 +19,17 @@ internal static class ScriptGenerator
             FollowsGuide = followsGuide,
         };
 
+    /// <summary>Like <see cref="Scripts"/>, for a stacked cluster. No fault reinstalls a host, because only kubeadm adds nodes.</summary>
+    public static Gen<Script> StackedScripts(int steps) =>
+        from size in Weighted((4, 3), (1, 1))
+        from version in Gen.Elements(Commands.OldVersion, Commands.NewVersion)
+        from hasCaKey in Gen.Elements(true, false)
+        from episodes in StackedEpisode(size).ListOf(steps)
+        select new Script(size, version, hasCaKey, [.. episodes.SelectMany(e => e).Take(steps - 1), new(Step.Recover)])
+        {
+            IsStacked = true,
+        };
+
     private static Gen<Step[]> Episode(int size) =>
         from order in Gen.Shuffle(Enumerable.Range(0, size).ToArray())
         from minority in Gen.Choose(1, Math.Max(1, size / 2))
@@ -34,6 +45,61 @@ internal static class ScriptGenerator
             (2, DrillHostIsReused(order[..1], order)),
             (1, EncryptionMeetsStaleFiles()))
         select episode;
+
+    private static Gen<Step[]> StackedEpisode(int size) =>
+        from order in Gen.Shuffle(Enumerable.Range(0, size).ToArray())
+        from majority in Weighted((6, size / 2 + 1), (1, size))
+        from episode in Gen.Frequency(
+            (12, Operate(StackedCommand(order))),
+            (4, One(On(order[..1], (2, "install"), (2, "renew"), (1, "upgrade"), (1, "rotate-ca"), (1, "kubelet"), (1, "copy-files"),
+                (1, "static-pod"), (1, "rename"), (1, "uninstall-member"), (1, "uninstall-cluster")))),
+            (7, NodeFails(order[..1], order)),
+            (4, NodesLoseData(order[..majority], order[^1..])),
+            (3, RollbackIsKilled()),
+            (2, Concat(One(On(order[..1], (1, "stop-kubelet"))), Operate(StackedCommand(order)), Steps(Step.Recover))),
+            (1, DataIsLostWhileBackupsRun(order, order[..majority])),
+            (1, LastNodeIsRestored(order[..majority], order[^1..])))
+        select episode;
+
+    private static Gen<Step[]> NodeFails(int[] victim, int[] order) => Concat(
+        One(On(victim, (5, "wipe"), (2, "cut"), (1, "isolate"), (2, "split"), (1, "fill-disk"), (2, "stop"))),
+        OneOrTwo(Operate(Gen.Frequency(
+            (4, On(victim, (4, "repair"), (1, "remove"), (2, Step.Advice))),
+            (2, On(victim, (1, "stop"), (1, "start"), (1, "restart"))),
+            (1, On(order[^1..], (1, "stop"), (1, "restart"), (1, "remove"))),
+            (2, StackedCommand(order))))),
+        Steps(Step.Recover));
+
+    private static Gen<Step[]> NodesLoseData(int[] victims, int[] survivor) => Concat(
+        Sometimes(25, One(On(survivor, (1, "stop"), (2, "backup")))),
+        One(On(victims, (1, "wipe"))),
+        Sometimes(30, One(On(victims, (1, "start"), (1, "repair"), (1, "install")))),
+        SometimesKilled(50, On(survivor, (3, "restore-member"), (2, "restore-snapshot"), (1, Step.Advice))),
+        Steps(Step.Recover));
+
+    private static Gen<Step[]> RollbackIsKilled()
+        => Concat(SometimesKilled(100, On([], (2, "rollback"), (1, "rollback-to-best"))), Steps(Step.Recover));
+
+    // The restore is not killed. The lost hosts return reinstalled, and only kubeadm could make them members again.
+    private static Gen<Step[]> LastNodeIsRestored(int[] victims, int[] survivor) => Concat(
+        One(On(victims, (1, "cut"), (1, "wipe"))), One(On(survivor, (1, "restore-single"))), Steps(Step.Recover));
+
+    private static Gen<Step> StackedCommand(int[] order) =>
+        from name in Weighted(
+            (3, "stop"), (3, "start"), (2, "restart"), (3, "move-leader"), (2, "defragment"), (1, "defragment-offline"),
+            (2, "clear-alarm"), (1, "unlock"), (1, "remove"), (1, "repair"), (3, "backup"), (1, "backup-member"), (1, "download"),
+            (1, "prune"), (1, "boot-snapshot"), (2, "schedule"), (1, "unschedule"), (2, "refresh"), (1, "restore-member"), (1, "rollback"))
+        from count in Weighted((4, 1), (1, 0))
+        select new Step(name, [.. order.Take(count)]);
+
+    // A stacked restore has more phases than Commands lists.
+    private static Gen<Step[]> SometimesKilled(int percent, Gen<Step> restores) =>
+        from step in restores
+        from phase in Gen.Choose(1, 16)
+        from lines in Gen.Elements(0, 0, 1, 2, 3, 5)
+        from roll in Gen.Choose(1, 100)
+        from again in Sometimes(roll <= percent ? 35 : 0, Steps(Step.Again))
+        select (Step[])[step with { Kill = roll <= percent ? new KillPoint(phase, lines) : null }, .. again];
 
     private static Gen<Step[]> MinorityFails(int[] victims, int[] order) => Concat(
         One(On(victims, (3, "cut"), (2, "wipe"), (2, "reinstall"), (1, "reinstall-system"), (1, "isolate"), (2, "split"),

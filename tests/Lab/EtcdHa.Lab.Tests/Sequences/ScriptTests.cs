@@ -28,7 +28,9 @@ public sealed partial class ScriptTests
             Step.Follow, Step.Timer, Step.EndFaults, Step.Recover,
         ];
 
-        Assert.Equal(all.Order(), Generate(1, steps: 5000).Steps.Select(step => step.Name).Distinct().Order());
+        IEnumerable<Step> steps = Generate(1, steps: 5000).Steps.Concat(Generate(1, steps: 1000, isStacked: true).Steps);
+
+        Assert.Equal(all.Order(), steps.Select(step => step.Name).Distinct().Order());
     }
 
     [Fact]
@@ -40,6 +42,10 @@ public sealed partial class ScriptTests
         Assert.NotEqual(text, Generate(2, steps: 100).ToString());
         Assert.Equal(text, Script.Parse(text).ToString());
     }
+
+    [Fact]
+    public void A_printed_script_of_a_stacked_cluster_is_parsed_as_stacked()
+        => Assert.True(Script.Parse(Generate(1, steps: 100, isStacked: true).ToString()).IsStacked);
 
     [Fact]
     public void Shrinking_leaves_only_the_steps_that_cause_the_failure()
@@ -61,10 +67,10 @@ public sealed partial class ScriptTests
         Assert.Equal("cluster 3 3.5.30 ca-key; stop 0; install 1,2", simplest?.ToString());
     }
 
-    private static Script Generate(ulong seed, int steps)
+    private static Script Generate(ulong seed, int steps, bool isStacked = false)
     {
         Script? generated = null;
-        SequenceCheck.ForSeed(seed, Arb.From(ScriptGenerator.Scripts(steps)), script =>
+        SequenceCheck.ForSeed(seed, Arb.From(isStacked ? ScriptGenerator.StackedScripts(steps) : ScriptGenerator.Scripts(steps)), script =>
         {
             generated = script;
             return true;

@@ -21,7 +21,8 @@ internal sealed class SequenceCheck(OwnClusters clusters, int maxReplays, bool i
         Config.QuickThrowOnFailure.WithMaxTest(1).WithQuietOnSuccess(true).WithReplay(new Replay(new Rnd(seed), null)),
         Prop.ForAll(scripts, property));
 
-    public void Run(ulong seed, int steps) => Run($"seed {seed}", seed, ScriptGenerator.Scripts(steps));
+    public void Run(ulong seed, int steps, bool isStacked = false)
+        => Run($"seed {seed}", seed, isStacked ? ScriptGenerator.StackedScripts(steps) : ScriptGenerator.Scripts(steps));
 
     public void Run(string name, Script script) => Run(name, 0, Gen.Constant(script));
 

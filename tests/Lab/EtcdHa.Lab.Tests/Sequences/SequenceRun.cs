@@ -15,25 +15,44 @@ internal sealed partial class SequenceRun : IDisposable
     private readonly CommandRunner _runner;
     private readonly DataRules _data;
     private readonly BackupRules _backups;
-    private readonly bool _followsGuide;
+    private readonly string _root;
+    private readonly Script _script;
     private readonly BootstrapHazard _hazard;
     private readonly Advice _advice;
     private Func<Observation, bool>? _isDone;
+    private StackedNodes? _nodes;
 
     public SequenceRun(string root, Script script)
     {
+        _root = root;
+        _script = script;
         _workstation = new(root, script);
         _faults = new(root, _workstation.Folder.Staging, _workstation.Backups);
-        _clients = new(_workstation.Folder.Staging);
+        _clients = new(script.IsStacked ? ClientFiles : _workstation.Folder.Staging);
         _data = new(_clients);
         _backups = new(_workstation.Backups, _clients);
+        var kubeadm = new KubeadmRule();
+        var caKey = new CaKeyRule(script.HasCaKeyHost);
         _faults.Reinstalled = _backups.HostWasReinstalled;
+        _faults.Reinstalled += kubeadm.HostWasReinstalled;
         var observer = new Observer(root, _clients, _faults, _workstation.CaKeyLines);
-        _observer = new(observer, _workstation, _faults, _data, _backups, new CaKeyRule(script.HasCaKeyHost));
+        _observer = new(observer, _workstation, _faults, _data, _backups, CheckFiles);
         _runner = new(_workstation, _observer, _faults, _clients, _data, _backups);
-        _followsGuide = script.FollowsGuide;
         _hazard = new(script.Size, _faults);
         _advice = new(_workstation);
+
+        // kubeadm puts the CA key on every node.
+        void CheckFiles(Observation now)
+        {
+            if (script.IsStacked)
+            {
+                kubeadm.Check(now);
+            }
+            else
+            {
+                caKey.Check(now, _workstation.Topology);
+            }
+        }
     }
 
     /// <summary>The commands of the last step with their output, and the last observation.</summary>
@@ -41,9 +60,20 @@ internal sealed partial class SequenceRun : IDisposable
 
     private Observation Now => _observer.Now;
 
+    // An import copies no client key, so the clients of a stacked cluster have their own files.
+    private string ClientFiles => _root + "/clients";
+
     public void Build()
     {
-        _workstation.Folder.Succeed(_followsGuide ? OperatorFolder.GuideSteps : "T | Install-EtcdCluster -SkipHostCheck");
+        if (_script.IsStacked)
+        {
+            ImportStackedNodes();
+        }
+        else
+        {
+            _workstation.Folder.Succeed(_script.FollowsGuide ? OperatorFolder.GuideSteps : "T | Install-EtcdCluster -SkipHostCheck");
+        }
+
         _workstation.SaveVersion();
         _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, now => now.Acknowledged.Count > 0 && IsHealthy(now));
         _workstation.Folder.Succeed($"T | Backup-EtcdCluster '{_workstation.Backups}'");
@@ -80,11 +110,38 @@ internal sealed partial class SequenceRun : IDisposable
     {
         _clients.Dispose();
         _faults.Dispose();
+        _nodes?.Dispose();
         _workstation.Dispose();
     }
 
     [GeneratedRegex(@"\w+-Etcd(?!Topology)\w+", RegexOptions.None, 1000)]
     private static partial Regex Cmdlet();
+
+    // Members without a manifest or data cannot return, and neither can the others if they are too few.
+    private static bool IsSettled(Observation now)
+    {
+        HostFacts[] able = [.. now.Voters.Select(host => now[host]).Where(host => host.HasData && host.Manifest.Length > 0)];
+        return able.Length > now.Voters.Length / 2
+            ? able.All(host => host.Data is not null)
+            : able.All(host => host.Status is not null);
+    }
+
+    // Beside other members, a first node that starts empty would break rules a and b without any command. StackedRescueTests covers it.
+    private void ImportStackedNodes()
+    {
+        _nodes = new(_root, _script.Size, _script.Version + "-0", canBootstrap: _script.Size == 1);
+        Directory.Move(_nodes.Staging, ClientFiles);
+        File.Delete(_workstation.Folder.TopologyFile);
+        OperatorFolder.Import(_workstation.Folder.Path, _script.HasCaKeyHost ? "-IncludeCaKey" : "").Dispose();
+    }
+
+    private void RequireApiServers()
+    {
+        if (_script.IsStacked)
+        {
+            KubeadmRule.RequireApiServers(Now, _workstation.Topology);
+        }
+    }
 
     private string FirstCmdlet() => Cmdlet().Match(_runner.Transcript.FirstOrDefault() ?? "").Value;
 
@@ -159,15 +216,6 @@ internal sealed partial class SequenceRun : IDisposable
             $"[ ! -e {MemberData.Manifest} ] || pgrep -x etcd || systemctl try-restart kubelet"));
         _observer.ObserveUntil(8, IsSettled);
         return Now.Problem(_workstation.Topology) ?? "healthy";
-
-        // Members without a manifest or data cannot return, and neither can the others if they are too few.
-        static bool IsSettled(Observation now)
-        {
-            HostFacts[] able = [.. now.Voters.Select(host => now[host]).Where(host => host.HasData && host.Manifest.Length > 0)];
-            return able.Length > now.Voters.Length / 2
-                ? able.All(host => host.Data is not null)
-                : able.All(host => host.Status is not null);
-        }
     }
 
     // Rule f: the module's advice leads to a healthy cluster.
@@ -181,13 +229,14 @@ internal sealed partial class SequenceRun : IDisposable
             IReadOnlyList<AdvisedAction> actions = _advice.Actions();
             _runner.Transcript.AddRange(actions.Select(action => action.ToString()));
             AdvisedAction? next = actions
-                .Where(action => action.Command.Length > 0 || action.AsksForNewHosts)
+                .Where(action => action.Command.Length > 0 || action.AsksForNewHosts || action.ShellCommands.Length > 0)
                 .Where(action => action.IsProblem || !IsHealthy(Now))
                 .FirstOrDefault(action => action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited, _backups));
             if (next is null)
             {
                 if (IsHealthy(Now) || _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, IsHealthy))
                 {
+                    RequireApiServers();
                     return string.Join(", ", followed.Append("healthy"));
                 }
 
@@ -201,6 +250,13 @@ internal sealed partial class SequenceRun : IDisposable
             if (next.AsksForNewHosts)
             {
                 followed.Add(ReplaceLostHost());
+                continue;
+            }
+
+            if (next.Command.Length == 0)
+            {
+                followed.Add(RunOnHosts(next));
+                hasWaited = false;
                 continue;
             }
 
@@ -218,6 +274,21 @@ internal sealed partial class SequenceRun : IDisposable
             followed.Add($"{Cmdlet().Match(next.Command)} {result}");
             hasWaited = false;
         }
+    }
+
+    // An operator who pastes the lines continues after an error. If the task has no effect, it is advised until rule f fails.
+    private string RunOnHosts(AdvisedAction task)
+    {
+        foreach (Member member in _workstation.Topology.Members.Where(member => task.Targets.Contains(member.Name)))
+        {
+            foreach (string line in task.ShellCommands)
+            {
+                _runner.Transcript.Add($"{member.Host}$ {line} (exit code {member.Host.TryRoot(line).ExitCode})");
+            }
+        }
+
+        _observer.ObserveUntil(8, IsSettled);
+        return $"shell commands for {task.Finding}";
     }
 
     // Edits the topology file as an operator would. The only host that never returns is that of the second cluster.
@@ -257,6 +328,11 @@ internal sealed partial class SequenceRun : IDisposable
             bool isDone = _isDone(Now) || _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, _isDone);
             ViolationException.ThrowIf(
                 !isDone, "e", $"the command reported success, but the observer does not see its effect: {_runner.PreviousCommand}");
+        }
+
+        if (result.IsSuccess && _runner.PreviousCommand?.Contains("Restore-EtcdCluster", StringComparison.Ordinal) == true)
+        {
+            RequireApiServers();
         }
 
         return result.ToString();

@@ -40,6 +40,11 @@ public sealed class SequenceTests(OwnClusters clusters)
     [InlineData("cluster 1 3.5.30 no-ca-key; reuse 0; recover")]
     public void A_cluster_that_lost_half_of_its_hosts_is_restored_on_new_hosts(string script) => Replay(script);
 
+    [LabFact]
+    public void A_stacked_cluster_is_recovered_with_the_advised_cmdlets_and_shell_commands() => Replay(
+        "cluster 3 3.5.30 no-ca-key stacked; renew 0; stop-kubelet 1; recover; wipe 2; recover; rollback kill=7.0; recover; "
+        + "wipe 0,1; recover");
+
     // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
     [LabFact]
     public void A_series_of_seeds_breaks_no_rule()
@@ -51,7 +56,7 @@ public sealed class SequenceTests(OwnClusters clusters)
             : Enumerable.Range(Random.Shared.Next(1_000_000_000), 100_000));
         foreach (int seed in seeds.TakeWhile(_ => minutes is null || check.Seconds < minutes * 60))
         {
-            check.Run((ulong)seed, Number("STEPS") ?? 15);
+            check.Run((ulong)seed, Number("STEPS") ?? 15, IsStacked(seed));
         }
 
         check.Finish();
@@ -72,6 +77,15 @@ public sealed class SequenceTests(OwnClusters clusters)
 
         check.Finish();
     }
+
+    // The low seeds keep their scripts, because tests and documents refer to them.
+    private static bool IsStacked(int seed) => Variable("SHAPE") switch
+    {
+        null => seed > 10_000 && seed % 4 == 0,
+        "stacked" => true,
+        "external" => false,
+        string other => throw new FormatException($"ETCDHA_SEQUENCE_SHAPE must be stacked or external, not {other}."),
+    };
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable("ETCDHA_SEQUENCE_" + name);
 
