@@ -46,5 +46,7 @@ internal sealed record EtcdUnit(string Name, string State)
     }
 
     private static EtcdUnit? ReadRunning(RemoteAnswer answer, EtcdProcess process)
-        => answer.Rows("unit", 2).FirstOrDefault(row => row[0] == $"{process.Id}") is [_, { Length: > 0 } name] ? new(name, "active") : null;
+        => answer.Rows("unit", 2).FirstOrDefault(row => row[0] == $"{process.Id}") is [_, { Length: > 0 } name]
+            ? new(name, "active")
+            : null;
 }

@@ -209,10 +209,15 @@ internal static class MemberFindings
 
         // Only the other tool can set up a new host or replace a host's CA, and kubeadm refuses to while the cluster has a dead member.
         bool hasOtherCa = advice.OwnRefusal(repair) is { Id: EtcdError.HostCaMismatch };
-        if ((address is not null || hasOtherCa) && facts.Topology.ManagedBy != EtcdManager.EtcdHa)
+        if ((address is not null || hasOtherCa || !facts.CanChange(member)) && facts.Topology.ManagedBy != EtcdManager.EtcdHa)
         {
             Proposal remove = advice.Commands.Remove(member);
             return [remove with { Description = $"Remove {member} from the cluster, so that a new host can join." }];
+        }
+
+        if (advice.OwnRefusal(repair) is { Id: EtcdError.NodeKubeletStopped })
+        {
+            return [Proposals.StartKubeletWithoutEtcd(member)];
         }
 
         if (hasOtherCa)

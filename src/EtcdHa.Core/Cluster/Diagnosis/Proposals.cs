@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Steps;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
@@ -114,6 +115,13 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public static Proposal StartKubelet(params IReadOnlyList<EtcdMember> members)
         => OnMembers($"Start the kubelet on {Names(members)}.", "Install-EtcdKubeletService", new(ConfigureKubelet, members));
+
+    public static Proposal StartKubeletWithoutEtcd(EtcdMember member) => Manual(
+        ShellSteps.Step(
+            $"On {member}, start the kubelet without etcd, and then run Get-EtcdCluster again:",
+            $"sh -c '[ ! -e {MemberSteps.ManifestPath} ] || mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}'",
+            "systemctl start kubelet"),
+        member);
 
     /// <summary>Returns the command that installs the manifests of members that have their data. Running members restart.</summary>
     public Proposal InstallManifest(params IReadOnlyList<EtcdMember> members)
@@ -233,7 +241,11 @@ internal sealed class Proposals(ClusterFacts facts)
             (RestoreAdvice.FromMember, survivor.Name), ("SingleMember", true), ("ClusterName", Topology.ToString()),
             ("LostMember", Topology.Members.Where(m => !facts.CanChange(m)).Select(m => m.Name).ToArray()),
         ],
-        Request = new RestoreDataRequest([.. Topology.Members.Where(facts.CanChange)]) { OnlyMember = survivor.Name, Survivor = survivor.Name },
+        Request = new RestoreDataRequest([.. Topology.Members.Where(facts.CanChange)])
+        {
+            OnlyMember = survivor.Name,
+            Survivor = survivor.Name,
+        },
     };
 
     /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>

@@ -1,7 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -54,12 +53,10 @@ internal static class RestoreAdvice
             => facts.HoldsLostData(host.Member) || (facts.Topology.ManagedBy == EtcdManager.Kubeadm && host.ClusterId is null);
         if (facts.OwnHosts.FirstOrDefault(h => h.Etcd is { IsKubeletRunning: false, Manifest: not null } && MustNotStart(h)) is { } held)
         {
-            return Proposals.Manual(
-                $"On {held.Member}, run 'mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath} && systemctl start kubelet', "
-                + "so that the kubelet runs without etcd. Then run Get-EtcdCluster again.", held.Member);
+            return Proposals.StartKubeletWithoutEtcd(held.Member);
         }
 
-        EtcdMember[] idle = [.. facts.OwnHosts.Where(h => !h.Etcd.IsKubeletRunning).Select(h => h.Member)];
+        EtcdMember[] idle = [.. facts.OwnHosts.Where(h => !h.Etcd.IsKubeletRunning && facts.CanChange(h.Member)).Select(h => h.Member)];
         if (facts.Topology.ManagedBy == EtcdManager.Kubeadm && idle.Length > 0)
         {
             return Proposals.Manual(

@@ -19,9 +19,10 @@ internal static class UnfinishedFindings
             {
                 string start = ShellSteps.Step(
                     $"On {Proposals.Names(stopped)}, start the control plane:",
-                    $"sh -c 'mv {StoppedControlPlane.Folder}/*.yaml {EtcdTopology.DefaultManifestDirectory}/'");
+                    $"sh -c 'mv -n {StoppedControlPlane.Folder}/*.yaml {EtcdTopology.DefaultManifestDirectory}/'");
                 yield return advice.Finding(
-                    RestoreUnfinished, Critical, null, $"an interrupted restore has left the API server stopped on {Proposals.Names(stopped)}",
+                    RestoreUnfinished, Critical, null,
+                    $"an interrupted restore has left the API server stopped on {Proposals.Names(stopped)}",
                     Proposals.Manual(start, stopped));
             }
 

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
@@ -79,10 +80,21 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
 
     public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
 
-    /// <summary>Returns an error if a stacked member's kubelet is not running. EtcdHa does not start the kubelet of a Kubernetes node.</summary>
-    protected static EtcdHostException? KubeletRefusal(ClusterFacts facts, IEnumerable<EtcdMember> members) => facts.HostRefusal(
-        facts.Topology.ManagedBy == EtcdManager.Kubeadm ? members : [],
-        (hostName, _, member, host) => host.IsKubeletRunning ? null : new(EtcdError.NodeKubeletStopped, hostName) { Subject = member });
+    /// <summary>Returns an error if a stacked member could not start. EtcdHa sets up no node, and does not start its kubelet.</summary>
+    protected static EtcdHostException? NodeRefusal(ClusterFacts facts, IEnumerable<EtcdMember> members)
+    {
+        return facts.HostRefusal(facts.Topology.ManagedBy == EtcdManager.Kubeadm ? members : [], Check);
+
+        EtcdHostException? Check(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
+        {
+            if (facts.HostOf(member)!.HasLeftControlPlane)
+            {
+                return new(EtcdError.NodeNotStacked, hostName, member) { Subject = member };
+            }
+
+            return host.IsKubeletRunning ? null : new(EtcdError.NodeKubeletStopped, hostName) { Subject = member };
+        }
+    }
 
     /// <summary>Returns an error if the quorum rule denies a disruption, however long the command waits.</summary>
     protected EtcdHaException? QuorumRefusal(ClusterFacts facts, Disruption disruption)

@@ -104,8 +104,8 @@ internal sealed partial record ClusterFacts
         : OwnHosts.SelectMany(h => h.Operations).OfType<MigrationRecord>().FirstOrDefault();
 
     /// <summary>
-    /// Whether another tool manages the cluster, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration leaves the
-    /// old hosts, so the cluster may be healthy on hosts that the topology does not list.
+    /// Whether another tool manages the cluster, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration
+    /// leaves the old hosts, so the cluster may be healthy on hosts that the topology does not list.
     /// </summary>
     public bool HasLeftOldMembers => Topology.ManagedBy != EtcdManager.EtcdHa && OwnHosts.Any() && IsEtcdAbsent;
 
@@ -187,7 +187,8 @@ internal sealed partial record ClusterFacts
     public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && RoleOf(host) == HostRole.Foreign;
 
     /// <summary>Checks whether a command can lock and change the member's host. Hosts that were skipped are assumed to be usable.</summary>
-    public bool CanChange(EtcdMember member) => AreHostsSkipped || (HostOf(member) is not null && !IsForeign(member));
+    public bool CanChange(EtcdMember member)
+        => AreHostsSkipped || (HostOf(member) is { HasLeftControlPlane: false } && !IsForeign(member));
 
     /// <summary>Checks whether a member is one of the first members, and has never joined a quorum. It has no data to lose.</summary>
     public bool AwaitsBootstrap(EtcdMember member)

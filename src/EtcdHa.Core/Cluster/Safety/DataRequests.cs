@@ -23,7 +23,7 @@ internal sealed record RestoreDataRequest(IReadOnlyList<EtcdMember> Targets) : C
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
         EtcdMember[] restored = [.. facts.Topology.Members.Where(m => m.Name == (OnlyMember ?? m.Name))];
-        return facts.HostRefusal(restored, NextStartRule.WithNewManifest) ?? KubeletRefusal(facts, restored);
+        return facts.HostRefusal(restored, NextStartRule.WithNewManifest) ?? NodeRefusal(facts, restored.Where(IsTarget));
     }
 
     public override bool IsReady(ClusterFacts facts)

@@ -69,6 +69,12 @@ internal sealed partial record InspectedHost(
     /// <summary>Whether a restore has stopped the Kubernetes components of a stacked member's node.</summary>
     public bool IsControlPlaneStopped { get; init; }
 
+    /// <summary>
+    /// Whether the node of a stacked member has neither etcd, nor its data, nor an API server that uses a local etcd. kubeadm reset and a
+    /// migration leave a node like that. It must not get a member again.
+    /// </summary>
+    public bool HasLeftControlPlane { get; init; }
+
     /// <summary>The certificate and key files that the manifest refers to; empty if the host has no manifest.</summary>
     public IReadOnlyList<EtcdCertificateStatus> CertificateFiles { get; init; } = [];
 
@@ -149,12 +155,13 @@ internal sealed partial record InspectedHost(
         HostQuery<long> restoreBytes = If(FactParts.Restore, RestoreRecord.SizeQuery(topology));
         HostQuery<bool> damage = If(FactParts.Restore, EtcdLog.DamageQuery(topology, member));
         HostQuery<EtcdUnit?> unit = topology.ManagedBy == EtcdManager.Systemd ? EtcdUnit.Query(etcd) : new("", _ => null);
+        HostQuery<bool> isStacked = topology.ManagedBy == EtcdManager.Kubeadm ? StoppedControlPlane.IsStackedQuery : new("", _ => true);
         return new("", Read)
         {
             Needs =
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
-                free, holder, timer, kubelet, files, restoreBytes, damage, StoppedControlPlane.Query, unit,
+                free, holder, timer, kubelet, files, restoreBytes, damage, StoppedControlPlane.Query, unit, isStacked,
             ],
         };
 
@@ -176,6 +183,7 @@ internal sealed partial record InspectedHost(
                 RestoreBytes = answer.Of(restoreBytes),
                 LogsDamage = answer.Of(damage),
                 Unit = answer.Of(unit),
+                HasLeftControlPlane = !answer.Of(isStacked) && answer.Of(etcd) is { MayRun: false, Stopped: null, DataIds: null },
                 IsControlPlaneStopped = answer.Of(StoppedControlPlane.Query),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),

@@ -14,7 +14,8 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     /// <summary>How to add a control plane node, and with it a member.</summary>
     public static string Join { get; } = Step(
         "On a healthy control plane node, print the join command, and then run it on the new node:",
-        "sh -c 'kubeadm token create --print-join-command --certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)'");
+        "sh -c 'kubeadm token create --print-join-command "
+            + "--certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)'");
 
     /// <summary>What remains to do in Kubernetes for nodes whose members have been removed.</summary>
     public static string ForgetNodes(IReadOnlyList<EtcdMember> members) => Steps(
@@ -64,6 +65,13 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     // Without a configuration file, kubeadm uses its default data directory, and etcd would start an empty cluster there.
     private string CreateManifest(IReadOnlyList<EtcdMember> members)
     {
+        if (members.All(member => facts.HostOf(member)!.Restore is not null))
+        {
+            return Step(
+                $"On {Names(members)}, put back the manifest that the interrupted restore has moved away:",
+                $"sh -c 'for last in /etc/kubernetes/etcd.yaml.[0-9]*Z; do :; done; mv $last {MemberSteps.ManifestPath}'");
+        }
+
         string directory = facts.Topology.DataDirectory;
         string config = directory == EtcdTopology.DefaultDataDirectory ? "" : $" --config <file with etcd.local.dataDir {directory}>";
         return Step(
@@ -76,8 +84,10 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     {
         string data = Word(UnixPath.Join(facts.Topology.DataDirectory, "member"));
         return Step(
-            $"On {Names(members)}, stop etcd and rename its data:", $"mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}",
-            "systemctl restart kubelet", "pkill -x etcd", $"mv -T {data} {data}.old");
+            $"On {Names(members)}, stop etcd and rename its data. The last command waits until etcd has exited:",
+            $"sh -c '[ ! -e {MemberSteps.ManifestPath} ] || mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}'",
+            "systemctl restart kubelet", "sh -c 'pkill -x etcd --ns 1 --nslist net || true'",
+            $"flock {data}/snap/db mv -T {data} {data}.$(date +%s)");
     }
 
     // A single member needs no peers, so it starts although etcd's member list still has the old peer URL.
@@ -98,6 +108,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
                 "When etcd runs, update its member list:",
                 $"sh -c '/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdctl {ClientOptions(topology, member.At(target))} "
                     + $"member update {id} --peer-urls {member.At(target).PeerUrl(topology)}'"),
-            "The API server's manifest and certificate, and the kubeconfig files, need the new address too. Then import the cluster again.");
+            "The API server's manifest and certificate, and the kubeconfig files, need the new address too. "
+                + "Then import the cluster again.");
     }
 }

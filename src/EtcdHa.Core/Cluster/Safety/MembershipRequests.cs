@@ -223,7 +223,7 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
 
         return facts.HostRefusal(facts.Topology.Members.Where(m => !ChangesHost || m != Member), NextStartRule.ForceNewCluster)
             ?? (ChangesHost ? null : facts.HostRefusal([Member], NextStartRule.WithNewManifest) ?? CaRefusal(facts))
-            ?? KubeletRefusal(facts, [Member])
+            ?? NodeRefusal(facts, [Member])
             ?? DataComparison.JoinRefusal(facts.View, facts.Comparison, isReplacement: true)
             ?? (old is null ? null : facts.HostRefusal([Member], NextStartRule.ForRemoval) ?? QuorumRefusal(facts, Removal));
     }

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.Core.Cluster.Safety.ShellSteps;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -10,7 +11,8 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     private EtcdTopology Topology => facts.Topology;
 
     /// <summary>Returns the command that keeps a removed member from starting again.</summary>
-    public string Disable(EtcdMember member) => Step($"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
+    public string Disable(EtcdMember member)
+        => Step($"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
 
     public string For(ChangeRequest request) => request switch
     {
@@ -42,7 +44,8 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             $"On {member}, when the other members are healthy:", Systemctl("stop", member),
             $"etcdutl defrag --data-dir {DirectoryOf(member)}", ChangeOwner(member), Systemctl("start", member)))),
         _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.Own.Count == 0) => OnEach(request.Targets, "start"),
-        _ => ChangeSettings(request.Targets, "etcd's flags are in its unit, or in the environment or configuration file that the unit names."),
+        _ => ChangeSettings(
+            request.Targets, "etcd's flags are in its unit, or in the environment or configuration file that the unit names."),
     };
 
     // A topology has one data directory, but each service can have its own.
@@ -79,7 +82,9 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     private string ChangeSettings(IReadOnlyList<EtcdMember> members, string sentence) => Steps(
         Step($"{sentence} To find the file:", Systemctl("cat", members[0])),
-        Step($"After the edit, on {string.Join(", ", members)}, one host at a time:", "systemctl daemon-reload", Systemctl("restart", members[0])));
+        Step(
+            $"After the edit, on {string.Join(", ", members)}, one host at a time:",
+            "systemctl daemon-reload", Systemctl("restart", members[0])));
 
     private string Renew(EtcdMember member)
     {
@@ -123,8 +128,9 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         string source = request.Survivor is { } survivor
             ? $"member/snap/db from the data directory of {survivor}"
             : request.SnapshotPath ?? "the snapshot";
+        long bump = RestoreRevisions.After(0, facts.Now).First;
         string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId} "
-            + $"--bump-revision 1000000000 --mark-compacted{(request.Survivor is null ? "" : " --skip-hash-check")}";
+            + $"--bump-revision {bump} --mark-compacted{(request.Survivor is null ? "" : " --skip-hash-check")}";
         return Steps(
         [
             Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", request.Targets[0])),

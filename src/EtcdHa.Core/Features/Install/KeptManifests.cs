@@ -49,7 +49,6 @@ internal static class KeptManifests
     /// <param name="context">The cluster, with the topology after the change.</param>
     /// <param name="before">The member before the change.</param>
     /// <param name="mayBeAside">Decides whether a manifest that an earlier command moved aside still belongs to the member.</param>
-    /// <exception cref="EtcdHostException"><c>NodeNotStacked</c>.</exception>
     public static async Task<KeptManifest?> ForIdentityAsync(
         ClusterContext context, EtcdMember before, EtcdMember after, Func<EtcdPod, bool> mayBeAside, CancellationToken cancellationToken)
     {
@@ -57,19 +56,12 @@ internal static class KeptManifests
         HostAnswer answer = await session.QueryAsync([HostEtcd.ManifestQuery, LastMovedAside], cancellationToken);
         string? current = answer.Of(HostEtcd.ManifestQuery) ?? answer.Of(HostEtcd.StoppedQuery);
         string? text = current ?? answer.Of(LastMovedAside);
-
-        // A node that has been reset or migrated must not get a member again.
-        bool isStacked = context.Topology.ManagedBy == EtcdManager.Kubeadm;
-        if (isStacked && current is null && !await session.QueryAsync(StoppedControlPlane.IsStackedQuery, cancellationToken))
-        {
-            throw new EtcdHostException(EtcdError.NodeNotStacked, session.HostName, after) { Subject = after };
-        }
-
         if (EtcdPod.Parse(text) is not { } pod)
         {
             return null;
         }
 
+        bool isStacked = context.Topology.ManagedBy == EtcdManager.Kubeadm;
         bool isOwn = current is not null || (isStacked ? pod.Settings.GetValueOrDefault("name") == after.Name : mayBeAside(pod));
         if (!isOwn)
         {

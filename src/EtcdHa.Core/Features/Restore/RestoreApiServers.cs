@@ -152,7 +152,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         }
     }
 
-    /// <summary>Restarts the API servers one at a time. Failed restarts are collected and reported through <see cref="Failure(string?)"/>.</summary>
+    /// <summary>Restarts the API servers one at a time. Failed restarts are reported through <see cref="Failure(string?)"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
         // Restart even if no other API server is ready. A cache with data from before the restore is worse than a short outage.

@@ -186,7 +186,13 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             {
                 context.Events.Progress(member, "Inspecting");
                 HostSession session = await context.Hosts.OpenAsync(member, token);
-                found[member.Name] = await session.QueryAsync(InspectedHost.Query(topology, member, Parts), token);
+                InspectedHost host = await session.QueryAsync(InspectedHost.Query(topology, member, Parts), token);
+                if (host.HasLeftControlPlane)
+                {
+                    throw new EtcdHostException(EtcdError.NodeNotStacked, session.HostName, member) { Subject = member };
+                }
+
+                found[member.Name] = host;
             },
             cancellationToken);
         string[] unnamed = [.. unreachable.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];

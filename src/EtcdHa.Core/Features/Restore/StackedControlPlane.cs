@@ -25,7 +25,7 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     }.When(state.IsStacked && state.Pending.Length > 0);
 
     /// <param name="undo">Returns the command that undoes the restore; null if there is none.</param>
-    public Phase Start(Func<string?> undo) => new Phase("start-control-plane", $"Start {Components}, and wait until the API server is ready")
+    public Phase Start(Func<string?> undo) => new Phase("start-control-plane", $"Start {Components}, and wait for the API server")
     {
         Pending = Change.On(state.Members, "move their manifests back"),
         Apply = token => StartAsync(undo(), token),
@@ -46,7 +46,7 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     // An API server on a dropped node would serve old data if its etcd ever ran again.
     private EtcdMember[] Nodes => [.. state.Members.Union(state.ToStop)];
 
-    /// <summary>For a phase after <see cref="Stop"/> that replaces no data. The cluster may still be able to serve after its failure.</summary>
+    /// <summary>For a phase after <see cref="Stop"/> that leaves etcd running, so that the cluster can serve after its failure.</summary>
     public Phase StartingAgainOnFailure(Phase phase) => state.IsStacked ? phase with { OnFailure = StartAgainAsync } : phase;
 
     /// <summary>Returns the API servers on the members' nodes, inspected.</summary>

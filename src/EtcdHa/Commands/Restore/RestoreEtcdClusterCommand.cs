@@ -274,7 +274,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         {
             RollsBack = Rollback,
             OnlyMember = SingleMember ? FromMember : null,
-            Survivor = FromMember,
+            Survivor = FromMember.Length > 0 ? FromMember : null,
             SnapshotPath = _request?.SnapshotPath,
             ChangesHosts = Address.Length > 0,
         };
