@@ -109,21 +109,21 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     {
         int[] members = Indexes(action.Members);
         Require(members.Length > 0 && members.All(i => model.Hosts[i].IsUsable), "the commands are for a host that is unusable");
-        if (Says(action, "sudo kubeadm init phase etcd local"))
+        if (Says(action, "sudo kubeadm init phase etcd local") || Says(action, $"mv $last {MemberSteps.ManifestPath}"))
         {
             Require(members.All(i => model.Hosts[i].Data == model.Expected), "kubeadm's manifest would start a separate cluster");
             Require(members.All(i => model.Hosts[i].Pod == Pod.NoManifest), "kubeadm would overwrite a manifest");
             return model.With(members, h => h with { Pod = Pod.Running });
         }
 
-        if (Says(action, $"mv {StoppedControlPlane.Folder}/*.yaml"))
+        if (Says(action, $"mv -n {StoppedControlPlane.Folder}/*.yaml"))
         {
             Require(members.All(i => model.Hosts[i].Data == model.Live), "an API server would use other data than the cluster's");
             return model.With(members, h => h with { IsControlPlaneStopped = false });
         }
 
         Require(
-            Says(action, $"sudo mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}") && Says(action, "sudo mv -T "),
+            Says(action, $"mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}") && Says(action, " mv -T "),
             $"these commands do not bring a member back: {action}");
         return MoveDataAside(members, pod => pod == Pod.NoManifest ? pod : Pod.Stopped);
     }

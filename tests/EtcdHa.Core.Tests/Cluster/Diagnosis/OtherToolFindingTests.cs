@@ -102,7 +102,8 @@ public sealed class OtherToolFindingTests
     {
         ClusterFacts facts = Stacked([Wiped], host => host with { Etcd = host.Etcd with { IsKubeletRunning = false } });
 
-        Wording.Mentions(Assert.Single(Steps(facts)).Description, $"{MemberSteps.StoppedManifestPath} && systemctl start kubelet");
+        Wording.Mentions(
+            Assert.Single(Steps(facts)).Description, $"{MemberSteps.StoppedManifestPath}'\n      sudo systemctl start kubelet");
     }
 
     [Fact]

@@ -315,7 +315,6 @@ public sealed partial class SafetyRulesTests
     // The target is the last member.
     [Theory]
     [InlineData("SSS", null)]
-    [InlineData("SSN", null)]
     [InlineData("SSS no-kubelet:2", null)]
     [InlineData("SSL", ListMismatch)]
     [InlineData("SS-", ListMismatch)]
@@ -330,6 +329,15 @@ public sealed partial class SafetyRulesTests
 
         AssertOutcome(expected, state, _ => new ChangeMemberRequest(last, last with { Name = "renamed" }));
         AssertOutcome(expected, state, _ => new ChangeMemberRequest(last, AtFourthAddress(last)));
+    }
+
+    [Fact]
+    public void A_member_that_is_down_can_get_a_new_name_but_not_a_new_address()
+    {
+        EtcdMember last = State("SSN").Topology.Members[^1];
+
+        AssertOutcome(null, "SSN", _ => new ChangeMemberRequest(last, last with { Name = "renamed" }));
+        AssertOutcome("MemberAddressUnreachable", "SSN", _ => new ChangeMemberRequest(last, AtFourthAddress(last)));
     }
 
     [Theory]
