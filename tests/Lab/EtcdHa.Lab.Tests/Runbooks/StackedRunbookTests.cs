@@ -50,7 +50,7 @@ public sealed class StackedRunbookTests : IDisposable
         LabEnvironment.Lab("cut", First.Name);
         LabEnvironment.Lab("on", First.Name);
         First.Root("until grep -qs panic /var/log/pods/kube-system_etcd-*/etcd/*.log; do sleep 1; done", timeoutSec: 180);
-        Succeed($"Remove-Item ./etcd.yaml, ./etcd-staging -Recurse; {Import}");
+        Succeed($"Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force; {Import}");
         runbook.RunToEnd();
 
         RequireKubernetes("kept", "later");
