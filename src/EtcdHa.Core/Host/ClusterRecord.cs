@@ -21,9 +21,15 @@ internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision
 
     private const string Reset = "reset";
 
+    /// <summary>
+    /// On a Kubernetes node, a record from before the CA is ignored. kubeadm reset leaves the records, and the next kubeadm init on the
+    /// same address has the same cluster ID.
+    /// </summary>
     public static HostQuery<IReadOnlyList<ClusterRecord>> Query { get; } = new(
         $$"""
         for file in {{Folder}}/*; do
+            # shellcheck disable=SC3013
+            if [ -e /etc/kubernetes/kubelet.conf ] && [ /etc/kubernetes/pki/etcd/ca.crt -nt "$file" ]; then continue; fi
             if [ -f "$file" ] && read -r line < "$file"; then printf 'cluster-record|%s %s\n' "${file##*/}" "$line"; fi
         done
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
@@ -18,27 +19,32 @@ internal static class StoppedControlPlane
 
     private const string Manifests = "kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml";
 
-    // Linux shortens a process name to 15 characters.
-    private const string Processes = "$(on_host_network kube-apiserver kube-controller kube-scheduler)";
+    private const string Processes = "$(on_host_network kube-apiserver kube-controller-manager kube-scheduler)";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
-    /// <summary>The result is true if a manifest is waiting in <see cref="Folder"/>.</summary>
+    /// <summary>The result is true if a component's only manifest is waiting in <see cref="Folder"/>.</summary>
     public static HostQuery<bool> Query { get; } = new(
-        $"for file in {Folder}/*.yaml; do [ ! -e \"$file\" ] || echo 'control-plane-stopped|'; done",
-        answer => answer.Value("control-plane-stopped") is not null);
-
-    /// <summary>The result is true if the host's API server, whether stopped or not, is configured to use etcd on that host.</summary>
-    public static HostQuery<bool> IsStackedQuery { get; } = new(
         $$"""
-        if grep -qsE -e '--etcd-servers=.*//(127\.0\.0\.1|localhost|\[::1\]):' {{HostApiServer.Path}} {{Folder}}/kube-apiserver.yaml; then
-            echo 'stacked|'
-        fi
+        for file in {{Folder}}/*.yaml; do
+            if [ -e "$file" ] && [ ! -e "{{EtcdTopology.DefaultManifestDirectory}}/${file##*/}" ]; then echo 'control-plane-stopped|'; fi
+        done
         """.ReplaceLineEndings("\n"),
-        answer => answer.Value("stacked") is not null);
+        answer => answer.Value("control-plane-stopped") is not null);
 
     private static string Begin => MoveAsideScript.Functions
         + $"running={EtcdTopology.DefaultManifestDirectory} stopped={Folder} outside={UnixPath.Parent(Folder)}\n";
+
+    /// <summary>The result is true if the host's API server, stopped or not, is configured to use the member on that host.</summary>
+    public static HostQuery<bool> IsStackedQuery(EtcdMember member)
+    {
+        string[] hosts = ["127.0.0.1", "localhost", "::1", member.Address];
+        string patterns = string.Join(' ', hosts.Select(host => "-e " + PosixShell.Quote("//" + EtcdUrls.HostAndPort(host, 0)[..^1])));
+        return new(
+            $"if grep -hs -e --etcd-servers= {HostApiServer.Path} {Folder}/kube-apiserver.yaml | grep -qF {patterns}; then\n"
+                + "echo 'stacked|'; fi",
+            answer => answer.Value("stacked") is not null);
+    }
 
     /// <summary>Moves the manifests away, and waits until the processes have exited. It is safe to repeat.</summary>
     public static async Task StopAsync(HostSession session, CancellationToken cancellationToken)
@@ -62,6 +68,13 @@ internal static class StoppedControlPlane
 
             """).ReplaceLineEndings("\n");
         (await session.ChangeAsync("stop the control plane", script, Timeout, cancellationToken)).ThrowIfFailed();
+    }
+
+    /// <summary>Renames <see cref="Folder"/> on a node that has left the cluster, so that its control plane stays stopped.</summary>
+    public static async Task AbandonAsync(HostSession session, CancellationToken cancellationToken)
+    {
+        string script = Begin + "aside \"$stopped\" \"$stopped.$stamp\"\n";
+        (await session.ChangeAsync("archive the control plane's manifests", script, Timeout, cancellationToken)).ThrowIfFailed();
     }
 
     /// <summary>Moves the manifests back, and does not wait. A manifest that somebody has created in the meantime is kept.</summary>

@@ -80,7 +80,8 @@ internal sealed class Advice(ClusterFacts facts)
     {
         if (proposal is { Helps: true, Request: { } other } && !ManagerRule.Allows(facts.Topology, other))
         {
-            return SafetyRules.OfOtherTool(facts, other)?.Id switch
+            EtcdHaException? danger = SafetyRules.OfOtherTool(facts, other) ?? (other as MembershipRequest)?.OwnRefusal(facts);
+            return danger?.Id switch
             {
                 null => WithOtherTool(proposal, other),
                 EtcdError.LocalStateStale => Allowed(Commands.Refresh()),

@@ -231,22 +231,28 @@ internal sealed class Proposals(ClusterFacts facts)
         return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
     }
 
-    /// <summary>Returns the command that restores a survivor as a cluster of one member.</summary>
-    public Proposal RestoreAlone(EtcdMember survivor) => new(
-        $"Restore {survivor} as a cluster of one member, and add new members afterwards.", RestoreCmdlet)
+    /// <summary>Returns the command that restores a cluster of one member.</summary>
+    /// <param name="snapshotPath">Null to restore the member's own data.</param>
+    public Proposal RestoreAlone(EtcdMember last, string? snapshotPath = null)
     {
-        Members = [survivor],
-        Arguments =
-        [
-            (RestoreAdvice.FromMember, survivor.Name), ("SingleMember", true), ("ClusterName", Topology.ToString()),
-            ("LostMember", Topology.Members.Where(m => !facts.CanChange(m)).Select(m => m.Name).ToArray()),
-        ],
-        Request = new RestoreDataRequest([.. Topology.Members.Where(facts.CanChange)])
+        string source = snapshotPath is null ? "" : $" from the snapshot {Path.GetFileName(snapshotPath)}";
+        return new($"Restore {last}{source} as a cluster of one member, and add new members afterwards.", RestoreCmdlet)
         {
-            OnlyMember = survivor.Name,
-            Survivor = survivor.Name,
-        },
-    };
+            Members = snapshotPath is null ? [last] : [],
+            Arguments =
+            [
+                snapshotPath is null ? (RestoreAdvice.FromMember, last.Name) : (RestoreAdvice.SnapshotPath, snapshotPath),
+                ("SingleMember", true), ("ClusterName", Topology.ToString()),
+                ("LostMember", Topology.Members.Where(m => !facts.CanChange(m)).Select(m => m.Name).ToArray()),
+            ],
+            Request = new RestoreDataRequest([.. Topology.Members.Where(facts.CanChange)])
+            {
+                OnlyMember = last.Name,
+                Survivor = snapshotPath is null ? last.Name : null,
+                SnapshotPath = snapshotPath,
+            },
+        };
+    }
 
     /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>
     public Proposal AcceptDataLoss()

@@ -15,7 +15,9 @@ internal static class RestoreAdvice
     {
         ClusterFacts facts = advice.Facts;
         EtcdMember[] unreachable = [.. facts.Unreachable];
-        IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first ? [first, .. OfLastSurvivor(advice)] : Restores(advice);
+        IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first
+            ? [first, .. OfLastHost(advice), .. OfLastSurvivor(advice)]
+            : Restores(advice);
         if (facts.Topology.ManagedBy != EtcdManager.EtcdHa && !facts.CanLock)
         {
             // New hosts would take the cluster away from its manager, so that option comes last.
@@ -90,6 +92,21 @@ internal static class RestoreAdvice
     private static Proposal OnNewHosts(Advice advice) => Proposals.Manual(
         "Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for each of "
             + $"{Proposals.Names(advice.Facts.Topology.Members)}. See about_EtcdHa_DisasterRecovery.");
+
+    // If the only host that is left has no usable data, it can still take a backup's data.
+    private static IEnumerable<Proposal> OfLastHost(Advice advice)
+    {
+        ClusterFacts facts = advice.Facts;
+        bool hasUsableData = Survivors(facts).Any(host => !IsDoubtful(facts, host));
+        if (facts.CanLock || hasUsableData || facts.Topology.Members.Where(facts.CanChange).ToArray() is not [var last])
+        {
+            return [];
+        }
+
+        return facts.Snapshots.Where(s => facts.OwnerOf(s) == Ownership.Ours && s.Content.Integrity == EtcdSnapshotIntegrity.Verified)
+            .OrderByDescending(snapshot => facts.History.RankOf(snapshot.Revision)).Take(1)
+            .Select(s => advice.Commands.RestoreAlone(last, s.Content.Path) with { DataLoss = "writes made since the snapshot" });
+    }
 
     // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
     private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)

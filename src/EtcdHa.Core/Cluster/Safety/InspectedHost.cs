@@ -155,7 +155,9 @@ internal sealed partial record InspectedHost(
         HostQuery<long> restoreBytes = If(FactParts.Restore, RestoreRecord.SizeQuery(topology));
         HostQuery<bool> damage = If(FactParts.Restore, EtcdLog.DamageQuery(topology, member));
         HostQuery<EtcdUnit?> unit = topology.ManagedBy == EtcdManager.Systemd ? EtcdUnit.Query(etcd) : new("", _ => null);
-        HostQuery<bool> isStacked = topology.ManagedBy == EtcdManager.Kubeadm ? StoppedControlPlane.IsStackedQuery : new("", _ => true);
+        HostQuery<bool> isStacked = topology.ManagedBy == EtcdManager.Kubeadm
+            ? StoppedControlPlane.IsStackedQuery(member)
+            : new("", _ => true);
         return new("", Read)
         {
             Needs =
@@ -167,6 +169,10 @@ internal sealed partial record InspectedHost(
 
         HostQuery<T?> If<T>(FactParts part, HostQuery<T> query)
             => parts.HasFlag(part) ? new("", answer => answer.Of(query)) { Needs = [query] } : new("", _ => default);
+
+        // An unfinished restore or repair has moved the manifest and the data away itself.
+        bool HasLeft(HostAnswer answer) => !answer.Of(isStacked) && answer.Of(etcd) is { MayRun: false, Stopped: null, DataIds: null }
+            && answer.Of(restore) is null && !answer.Of(OperationRecord.Query).OfType<MemberChangeRecord>().Any();
 
         InspectedHost Read(HostAnswer answer)
             => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
@@ -183,7 +189,7 @@ internal sealed partial record InspectedHost(
                 RestoreBytes = answer.Of(restoreBytes),
                 LogsDamage = answer.Of(damage),
                 Unit = answer.Of(unit),
-                HasLeftControlPlane = !answer.Of(isStacked) && answer.Of(etcd) is { MayRun: false, Stopped: null, DataIds: null },
+                HasLeftControlPlane = HasLeft(answer),
                 IsControlPlaneStopped = answer.Of(StoppedControlPlane.Query),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),

@@ -20,14 +20,18 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     /// <summary>What remains to do in Kubernetes for nodes whose members have been removed.</summary>
     public static string ForgetNodes(IReadOnlyList<EtcdMember> members) => Steps(
         Step("On a healthy control plane node, delete the old node from Kubernetes:", $"{Kubectl} delete node {Words(members)}"),
-        Step("If the old node still exists, reset it before it joins again:", "kubeadm reset"),
+        "An old node that still exists needs 'kubeadm reset' before it joins again. That deletes its data, so run it only on "
+            + $"{Names(members)}.",
         Join);
 
     public string For(ChangeRequest request) => request switch
     {
         UninstallRequest { OnlyMovesData: true } => MoveDataAside(request.Targets),
         UninstallRequest => Steps(
-            Step($"On {Names(request.Targets)}, remove the node and its member:", "kubeadm reset"),
+            Step(
+                "This deletes the member's data and the node's certificates, including its copy of the CA. Take a backup, and check with "
+                    + $"Test-EtcdQuorum that the other members keep the quorum. Then, only on {Names(request.Targets)}:",
+                "kubeadm reset"),
             Step("Then, on a remaining control plane node:", $"{Kubectl} delete node {Words(request.Targets)}")),
         AddMemberRequest => Join,
         ChangeMemberRequest change when facts.Topology.Members.Count == 1 => ChangeOnlyAddress(change.Member, change.Changed.Address),
@@ -37,9 +41,12 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             ForgetNodes(request.Targets)),
         { Operation: ClusterOperation.Restore } => "A stacked member cannot move to another host. Restore without -Address, name the "
             + "lost nodes in -LostMember, and join new nodes afterwards. To restore on new hosts instead, give every member an address.",
-        { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles } => Step(
-            $"On {Names(request.Targets)}, renew the certificates. etcd and the API server use them for each new connection:",
-            Certificates.Select(name => $"kubeadm certs renew {name}")),
+        { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles } => Steps(
+            Step(
+                $"On {Names(request.Targets)}, renew the certificates. etcd and the API server use them for each new connection:",
+                Certificates.Select(name => $"kubeadm certs renew {name}")),
+            "kubeadm's other certificates usually expire on the same day; 'kubeadm certs check-expiration' lists them. To renew them too, "
+                + "run 'kubeadm certs renew all', and restart the API server, the controller manager and the scheduler."),
         { Operation: ClusterOperation.RotateCa } => "kubeadm cannot rotate a CA. Follow \"Manual Rotation of CA Certificates\" in the "
             + "Kubernetes documentation, or migrate the cluster to hosts that EtcdHa manages.",
         { Operation: ClusterOperation.Upgrade } => Steps(
@@ -55,7 +62,8 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             Step(
                 "kubeadm generates the manifests. Set etcd's flags in etcd.local.extraArgs of its ClusterConfiguration:",
                 $"{Kubectl} -n kube-system edit configmap kubeadm-config"),
-            Step($"Then, on {Names(facts.Topology.Members)}, one node at a time:", "kubeadm upgrade node phase control-plane")),
+            Step($"Then, on {Names(facts.Topology.Members)}, one node at a time:", "kubeadm upgrade node phase control-plane"),
+            $"If etcd is down or rejects writes, first make the same change in {MemberSteps.ManifestPath}, one node at a time."),
     };
 
     private static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
@@ -86,7 +94,8 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         return Step(
             $"On {Names(members)}, stop etcd and rename its data. The last command waits until etcd has exited:",
             $"sh -c '[ ! -e {MemberSteps.ManifestPath} ] || mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}'",
-            "systemctl restart kubelet", "sh -c 'pkill -x etcd --ns 1 --nslist net || true'",
+            "systemctl restart kubelet",
+            $"sh -c 'pkill --ns 1 --nslist net -f \"^etcd .*--data-dir={facts.Topology.DataDirectory}( |$)\" || true'",
             $"flock {data}/snap/db mv -T {data} {data}.$(date +%s)");
     }
 
@@ -99,9 +108,11 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         string id = facts.HostOf(member)?.MemberId ?? "<member ID>";
         return Steps(
             Step(
-                $"On {member}, issue etcd's certificates for the new address, and put that address in the manifest:",
-                $"sh -c 'cd {pki} && for file in server.crt server.key peer.crt peer.key; do mv $file $file.old; done'",
-                "kubeadm init phase certs etcd-server", "kubeadm init phase certs etcd-peer",
+                $"On {member}, put the new address in etcd's certificates and manifest. kubeadm needs the CA key, and uses the address "
+                    + "of the default route:",
+                $"sh -c 'cd {pki} && for file in server.crt server.key peer.crt peer.key; do mv -n $file $file.old; done'",
+                $"kubeadm init phase certs etcd-server --cert-dir {Word(topology.CertificatesDirectory)}",
+                $"kubeadm init phase certs etcd-peer --cert-dir {Word(topology.CertificatesDirectory)}",
                 $"sh -c 'sed \"s/\\b{member.Address}\\b/{target}/g\" {MemberSteps.ManifestPath} > /etc/kubernetes/etcd.new'",
                 $"mv /etc/kubernetes/etcd.new {MemberSteps.ManifestPath}", "systemctl restart kubelet"),
             Step(

@@ -34,13 +34,16 @@ internal static class ManagerRule
         _ => true,
     };
 
-    /// <summary>Returns the error for an operation that is left to the other tool; null if EtcdHa may do it.</summary>
-    public static EtcdClusterException? Refusal(ClusterFacts facts, ChangeRequest request)
-        => Allows(facts.Topology, request) ? null : Error(facts.Topology, Instructions(facts, request));
+    /// <summary>
+    /// Returns the error for an operation that is left to the other tool; null if EtcdHa may do it. The error has that tool's commands,
+    /// unless they would be unsafe.
+    /// </summary>
+    public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request) => Allows(facts.Topology, request) ? null
+        : SafetyRules.OfOtherTool(facts, request) ?? Error(facts.Topology, Instructions(facts, request));
 
     /// <summary>Like the overload with facts, for a command that has not contacted the hosts.</summary>
     public static EtcdClusterException? Refusal(EtcdTopology topology, ChangeRequest request)
-        => Refusal(new ClusterFacts(topology, new(""), [], default), request);
+        => Allows(topology, request) ? null : Error(topology, Instructions(new(topology, new(""), [], default), request));
 
     /// <summary>Returns the error for a member that is healthy, and that the other tool must therefore take out of service.</summary>
     public static EtcdClusterException OfHealthyMember(ClusterFacts facts, EtcdMember member)

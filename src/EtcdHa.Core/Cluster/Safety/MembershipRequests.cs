@@ -106,7 +106,8 @@ internal sealed record RemoveMemberRequest(EtcdMember Member) : MembershipReques
         bool isManaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa;
         if (!isManaged && facts.IsHealthy(Member))
         {
-            return ManagerRule.OfHealthyMember(facts, Member);
+            EtcdQuorumDecision decision = facts.Decide(Removal);
+            return decision.IsAllowed ? ManagerRule.OfHealthyMember(facts, Member) : Removal.Refusal(decision);
         }
 
         if (isManaged && facts.Topology.HoldsCaKey(Member) && !facts.Staged.HasCaKey)

@@ -37,8 +37,7 @@ internal static class SafetyRules
             ?? FreshnessRule.OfClusterId(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)
             ?? BootstrapRule.OfQuorum(facts, request)
-            ?? BootstrapRule.OfMember(facts, request)
-            ?? (request is MembershipRequest ? request.OwnRefusal(facts) : null);
+            ?? BootstrapRule.OfMember(facts, request);
 
     // The quorum guard repeats this check before it stops or starts a member. Checking here lets the command fail before any change.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Safety.ShellSteps;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -51,12 +52,14 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     // A topology has one data directory, but each service can have its own.
     private string DirectoryOf(EtcdMember member)
     {
-        if (facts.HostOf(member)?.Etcd.Own.FirstOrDefault(etcd => etcd.HoldsOtherData) is not { } running)
+        const string Unknown = "<data directory>";
+        InspectedHost? host = facts.HostOf(member);
+        if (host?.Etcd.Own.FirstOrDefault(etcd => etcd.HoldsOtherData) is { } running)
         {
-            return Word(Topology.DataDirectory);
+            return running.Settings["data-dir"] is ['/', ..] path ? Word(path) : Unknown;
         }
 
-        return running.Settings["data-dir"] is ['/', ..] path ? Word(path) : "<data directory>";
+        return host is { Data.Exists: false, ClusterId: null } ? Unknown : Word(Topology.DataDirectory);
     }
 
     private string DataOf(EtcdMember member) => DirectoryOf(member) + "/member";
@@ -72,10 +75,9 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
 
-    private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), RenameData(member)];
+    private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), $"sh -c {Word(RenameData(member))}"];
 
-    private string RenameData(EtcdMember member)
-        => $"sh -c {Word($"[ ! -e {DataOf(member)} ] || mv -T {DataOf(member)} {DataOf(member)}.$(date +%s)")}";
+    private string RenameData(EtcdMember member) => $"[ ! -e {DataOf(member)} ] || mv -T {DataOf(member)} {DataOf(member)}.$(date +%s)";
 
     private string OnEach(IEnumerable<EtcdMember> members, string verb) => Steps(members.GroupBy(member => Systemctl(verb, member))
         .Select(same => Step($"On {string.Join(", ", same)}{(same.Count() > 1 ? ", one host at a time" : "")}:", same.Key)));
@@ -135,14 +137,17 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         [
             Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", request.Targets[0])),
             $"Copy {source} to /var/tmp/snapshot.db on {string.Join(", ", members.AsEnumerable())}.",
-            .. members.Select(member => Step(
-                $"On {member}:",
-                $"etcdutl snapshot restore /var/tmp/snapshot.db --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
-                    + $"--initial-advertise-peer-urls {member.PeerUrl(Topology)} {options}",
-                RenameData(member), $"mv -T {DirectoryOf(member)}/restored/member {DataOf(member)}", $"rmdir {DirectoryOf(member)}/restored",
-                ChangeOwner(member))),
-            Step("Then, on each of these hosts:", Systemctl("start --no-block", members[0])),
+            .. members.Select(member => Step($"On {member}:", $"sh -ec {PosixShell.Quote(RestoreScript(member))}")),
+            Step("Only if that has succeeded on each of these hosts, run there:", Systemctl("start --no-block", members[0])),
             "Start the API servers, and refresh the topology with Import-EtcdCluster -Refresh.",
         ]);
+
+        // One script, so that the old data stays in place if the restore fails.
+        string RestoreScript(EtcdMember member) => string.Join(
+            "; ",
+            $"etcdutl snapshot restore /var/tmp/snapshot.db --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
+                + $"--initial-advertise-peer-urls {member.PeerUrl(Topology)} {options}",
+            RenameData(member), $"mv -T {DirectoryOf(member)}/restored/member {DataOf(member)}", $"rmdir {DirectoryOf(member)}/restored",
+            ChangeOwner(member));
     }
 }

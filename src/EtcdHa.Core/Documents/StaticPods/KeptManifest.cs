@@ -87,7 +87,7 @@ internal sealed record KeptManifest(string Text, ManifestChange Change)
         bool ListensAsDesired() => Listens(EtcdUrls.ListenPeerFlag) && Listens(EtcdUrls.ListenClientFlag);
 
         bool IsKnown(string flag)
-            => EtcdFlags.Find(flag) is { } span && (EtcdImage.VersionIn(desired.Image) is not { } v || span.Includes(v));
+            => EtcdFlags.Find(flag) is { } span && (EtcdImage.VersionIn(edited.Image) is not { } v || span.Includes(v));
 
         bool Listens(string flag) => EtcdUrls.Parse(desired.Settings.GetValueOrDefault(flag)).Where(url => !url.IsLocal)
             .All(url => EtcdUrls.Parse(edited.Settings.GetValueOrDefault(flag))

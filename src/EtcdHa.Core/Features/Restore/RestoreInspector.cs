@@ -38,8 +38,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         Task<IReadOnlyDictionary<string, InspectedHost>> hosts = ObserveHostsAsync(cancellationToken);
         await Task.WhenAll(opening, hosts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RestoreSource source = await opening;
-        EtcdTopology desired = request.KeepsOnlySurvivor
-            ? topology.Without([.. topology.Members.Where(m => m.Name != request.Survivor)]) : topology;
+        EtcdTopology desired = topology.Without([.. topology.Members.Where(m => m.Name != (request.OnlyMember ?? m.Name))]);
         string token = InitialClusterToken.New(RandomNumberGenerator.GetBytes);
         var origin = new RestoreOrigin(context, request, source);
         var state = new RestoreState(Bootstrapped(desired, token, origin.Uid), source, ca, await hosts)

@@ -32,8 +32,8 @@ internal sealed record RestoreRequest(string ClusterName)
     /// <summary>Whether the restore may replace the data of a cluster that has a quorum.</summary>
     public bool RollsBack { get; init; }
 
-    /// <summary>Whether the restored cluster consists only of the <see cref="Survivor"/>.</summary>
-    public bool KeepsOnlySurvivor { get; init; }
+    /// <summary>The name of the one member of the restored cluster; null if all members are restored.</summary>
+    public string? OnlyMember { get; init; }
 
     /// <summary>Whether the topology describes a copy of the <see cref="Original"/> cluster.</summary>
     public bool IsCopy { get; init; }

@@ -39,7 +39,9 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
             const string Restored = "etcd was restored. The kubelets and controllers cache data from before the restore. Run 'sudo "
                 + "systemctl restart kubelet' on every worker node, and restart operators and other controllers with 'kubectl rollout "
                 + "restart'.";
-            return state.Dropped.Count == 0 ? Restored : $"{Restored}\n{KubeadmInstructions.ForgetNodes(state.Dropped)}";
+            const string OldQuorum = "Keep the lost nodes away from the network until they are reset. Together, they could run the old "
+                + "cluster again.";
+            return state.Dropped.Count == 0 ? Restored : $"{Restored}\n{OldQuorum}\n{KubeadmInstructions.ForgetNodes(state.Dropped)}";
         }
     }
 
@@ -76,6 +78,9 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     private async Task StartAsync(string? undo, CancellationToken cancellationToken)
     {
         await context.OnHostsAsync(state.Members, (_, session, token) => StoppedControlPlane.StartAsync(session, token), cancellationToken);
+        await context.OnHostsAsync(
+            state.Dropped.Where(member => state.Hosts.ContainsKey(member.Name)),
+            (_, session, token) => StoppedControlPlane.AbandonAsync(session, token), cancellationToken);
         foreach (ApiServerHost server in (await ApiServersAsync(cancellationToken)).Where(server => server.Found.Manifest is not null))
         {
             try

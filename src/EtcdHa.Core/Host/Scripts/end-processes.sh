@@ -5,12 +5,16 @@
 
 forget_pods() { systemctl try-restart -- kubelet.service; }
 
-# Prints the IDs of the processes with one of these names that use the host's network.
+# Prints the IDs of the processes with one of these names that use the host's network. Linux shortens a process name to 15
+# characters, so the command line must have the full name.
 on_host_network() { # NAME...
     for process in /proc/[0-9]*; do
         { read -r comm < "$process/comm"; } 2>/dev/null || continue
-        case " $* " in *" $comm "*) ;; *) continue ;; esac
-        [ "$(readlink "$process/ns/net")" != "$(readlink /proc/self/ns/net)" ] || echo "${process#/proc/}"
+        for program; do
+            [ "$comm" = "$program" ] || { [ ${#comm} = 15 ] && [ "${program#"$comm"}" != "$program" ]; } || continue
+            grep -qsaF -e "$program" "$process/cmdline" || continue
+            [ "$(readlink "$process/ns/net")" != "$(readlink /proc/self/ns/net)" ] || echo "${process#/proc/}"
+        done
     done
 }
 

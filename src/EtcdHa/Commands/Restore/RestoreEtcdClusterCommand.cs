@@ -166,9 +166,10 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     public SwitchParameter Rollback { get; set; }
 
     /// <summary>
-    /// Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members
-    /// whose hosts are unreachable with -LostMember.
+    /// Restores a cluster of one member, and removes the other members from the topology. That member is the one in -FromMember. With a
+    /// snapshot, it is the only member that is not in -LostMember. Name the members whose hosts are unreachable with -LostMember.
     /// </summary>
+    [Parameter(ParameterSetName = RestoreSnapshot), Parameter(ParameterSetName = RestoreBackup)]
     [Parameter(Mandatory = true, ParameterSetName = SurvivorMember)]
     public SwitchParameter SingleMember { get; set; }
 
@@ -273,7 +274,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         => new RestoreDataRequest([.. members.Where(member => !LostMember.Contains(member.Name))])
         {
             RollsBack = Rollback,
-            OnlyMember = SingleMember ? FromMember : null,
+            OnlyMember = _request?.OnlyMember,
             Survivor = FromMember.Length > 0 ? FromMember : null,
             SnapshotPath = _request?.SnapshotPath,
             ChangesHosts = Address.Length > 0,
@@ -317,10 +318,10 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
             MayKeepRevision = AllowOldRevision,
             MayLackEncryptionKeys = AllowMissingEncryptionKey,
             RollsBack = Rollback,
-            KeepsOnlySurvivor = SingleMember,
             IsCopy = CopyName is not null,
             CaKeyPath = CaKeyPath is null ? null : FilePaths.Existing(this, CaKeyPath, literal: true)[0],
         });
+        _request = _request with { OnlyMember = SingleMember ? LastMember() : null };
     }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
@@ -341,6 +342,21 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
 
         string path = FilePaths.Existing(this, given, literal: true)[0];
         return Directory.Exists(path) ? RestoreTopology.BestBackupIn(path, clusterName, SourceCluster ?? KnownUid()) : path;
+    }
+
+    private string LastMember()
+    {
+        if (FromMember.Length > 0)
+        {
+            return FromMember;
+        }
+
+        if (Topology.Members.Select(member => member.Name).Except(LostMember).ToArray() is not [var last])
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreParametersInvalid, "-SingleMember needs all other members in -LostMember");
+        }
+
+        return last;
     }
 
     private string? KnownUid()

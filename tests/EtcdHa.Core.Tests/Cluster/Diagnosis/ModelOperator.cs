@@ -214,7 +214,8 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private ModelCluster RestoreAlone(EtcdAction action)
     {
-        RequireRestore(action, action.Parameters["FromMember"] as string);
+        string? survivor = action.Parameters.GetValueOrDefault("FromMember") as string;
+        RequireRestore(action, survivor ?? MembersAt(model.Indexes.Where(i => model.Hosts[i].IsUsable)).Single().Name);
         return new([ModelHost.Healthy]) { IsStacked = model.IsStacked };
     }
 

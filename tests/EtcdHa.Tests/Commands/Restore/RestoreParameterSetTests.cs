@@ -46,7 +46,7 @@ public sealed class RestoreParameterSetTests : CommandTest
 
     [Theory]
     [InlineData("-SnapshotPath a.db -FromMember a")]
-    [InlineData("-SnapshotPath a.db -SingleMember")]
+    [InlineData("-SnapshotPath a.db -SingleMember -Rollback")]
     [InlineData("-SnapshotPath a.db -Rollback -Address a=10.0.0.9")]
     [InlineData("-SnapshotPath a.db -CopyName drill -Address a=10.0.0.9 -Rollback")]
     [InlineData("-SnapshotPath a.db -CopyName drill -Address a=10.0.0.9 -CaKeyPath ca.key")]

@@ -70,6 +70,27 @@ public sealed class StackedRescueTests(OwnClusters clusters)
 
     // https://github.com/kubernetes/kubeadm/issues/2641
     [LabFact]
+    public void The_last_node_is_restored_from_a_backup_if_its_own_data_is_gone_too()
+    {
+        string root = clusters.Reset();
+        using var nodes = new StackedNodes(root);
+        using OperatorFolder folder = ImportAndBackUp(root);
+        MemberData.LoseData(nodes.Hosts[1]);
+
+        // kubeadm reset leaves no manifest and no data.
+        LabHost[] reset = [nodes.Hosts[0], nodes.Hosts[2]];
+        Parallel.ForEach(reset, host => host.Root(
+            "rm /etc/kubernetes/manifests/*.yaml; while pgrep -x etcd; do sleep 0.1; done; rm -r /var/lib/etcd/member"));
+        string command = Status(folder).NextSteps.First(step => step.Command.Length > 0).Command;
+        Assert.Contains("-SingleMember", command, StringComparison.Ordinal);
+        folder.Succeed(command);
+
+        Assert.Equal("1", nodes.Hosts[1].Ctl("ctl member list | wc -l"));
+        nodes.RequireIntact(nodes.Hosts[1]);
+        Assert.All(reset, host => host.Root("test ! -e /etc/kubernetes/manifests/etcd.yaml"));
+    }
+
+    [LabFact]
     public void Nodes_that_were_each_restored_by_hand_become_one_cluster_again()
     {
         string root = clusters.Reset();
