@@ -20601,6 +20601,17 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SingleMember</maml:name>
+          <maml:description>
+            <maml:para>Restores a cluster of one member, and removes the other members from the topology. That member is the one in -FromMember. With a snapshot, it is the only member that is not in -LostMember. Name the members whose hosts are unreachable with -LostMember.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
           <maml:description>
@@ -21732,6 +21743,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SingleMember</maml:name>
+          <maml:description>
+            <maml:para>Restores a cluster of one member, and removes the other members from the topology. That member is the one in -FromMember. With a snapshot, it is the only member that is not in -LostMember. Name the members whose hosts are unreachable with -LostMember.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
@@ -22843,7 +22865,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SingleMember</maml:name>
           <maml:description>
-            <maml:para>Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members whose hosts are unreachable with -LostMember.</maml:para>
+            <maml:para>Restores a cluster of one member, and removes the other members from the topology. That member is the one in -FromMember. With a snapshot, it is the only member that is not in -LostMember. Name the members whose hosts are unreachable with -LostMember.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23080,18 +23102,6 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SingleMember</maml:name>
-        <maml:description>
-          <maml:para>Restores the member in -FromMember as a cluster of one member, and removes the other members from the topology. Name the members whose hosts are unreachable with -LostMember.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CopyName</maml:name>
         <maml:description>
           <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
@@ -23102,6 +23112,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SingleMember</maml:name>
+        <maml:description>
+          <maml:para>Restores a cluster of one member, and removes the other members from the topology. That member is the one in -FromMember. With a snapshot, it is the only member that is not in -LostMember. Name the members whose hosts are unreachable with -LostMember.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>

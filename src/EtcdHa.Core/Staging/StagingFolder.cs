@@ -74,7 +74,7 @@ internal sealed class StagingFolder
         }
     }
 
-    /// <summary>The revision that a command has last seen; null if none has. The hosts of an imported cluster may have no such record.</summary>
+    /// <summary>The revision that a command has last seen; null if none has. An imported cluster may have no record on its hosts.</summary>
     public ClusterRecord? Record => ClusterRecord.Parse(Files.ReadText(RecordPath));
 
     public string RecordPath => Join(Path, "revision.txt");

@@ -85,7 +85,7 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             return $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}";
         }
 
-        string withStagingPath = isDefault ? arguments : $"{arguments} -StagingPath {CommandText.Quote(stagingPath)}".Trim();
+        string withStagingPath = (arguments + CommandText.StagingArgument(topology, stagingPath)).Trim();
         string command = CommandText.For(topology, Cmdlet, withStagingPath);
         return PipedTo is null ? command : $"{command} | {PipedTo}";
     }

@@ -70,7 +70,7 @@ internal sealed class Proposals(ClusterFacts facts)
     /// <summary>Returns the command that updates the API servers. It changes no member's host.</summary>
     public Proposal UpdateApiServers() => new("Point the API servers and kubeadm's configuration at the members.", UpdateClientsCmdlet)
     {
-        Request = new(ConfigureClients, []),
+        Request = new(ConfigureClients, Topology.Members),
         Helps = Topology.ControlPlaneHosts().Count > 0 && Topology.ManagedBy != EtcdManager.Kubeadm,
     };
 

@@ -75,8 +75,8 @@ internal static class MoveAsideScript
     public static string EndProcesses { get; } = ShellScript.Load("end-processes.sh") + "\n";
 
     /// <summary>
-    /// Returns a script that stops etcd by moving its manifest away, and waits until the member's processes have exited and the data is not in
-    /// use. After a timeout or an interruption it moves the manifest back. Appended commands can do the same with <c>back</c>.
+    /// Returns a script that stops etcd by moving its manifest away, and waits until the member's processes have exited and the data is not
+    /// in use. After a timeout or an interruption it moves the manifest back. Appended commands can do the same with <c>back</c>.
     /// </summary>
     /// <param name="isForGood">Whether to also wait for 3 seconds without any etcd. The kubelet may start a crash-looping etcd once more
     /// before it notices that the manifest is gone.</param>

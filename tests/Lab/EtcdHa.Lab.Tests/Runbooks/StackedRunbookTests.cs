@@ -83,11 +83,10 @@ public sealed class StackedRunbookTests : IDisposable
 
         // Prometheus needs etcd's metrics on the node's address.
         string[] reconfigure = CommandsInRefusalOf("Install-EtcdCluster ./etcd.yaml");
-        First.Write(
-            "/root/editor",
-            "#!/bin/sh\nsed -i 's|^      local:|&\\n        extraArgs: [{name: listen-metrics-urls, value: \"http://0.0.0.0:2381\"}]|' $1\n");
+        const string Flag = "extraArgs: [{name: listen-metrics-urls, value: \"http://0.0.0.0:2381\"}]";
+        First.Write("/root/editor", $"#!/bin/sh\nsed -i 's|^      local:|&\\n        {Flag}|' $1\n");
         First.Root($"chmod +x /root/editor; {reconfigure[0].Replace("sudo", "KUBE_EDITOR=/root/editor", StringComparison.Ordinal)}");
-        nodes[2].Root($"{reconfigure[1]}", timeoutSec: 360);
+        nodes[2].Root(reconfigure[1], timeoutSec: 360);
         First.Root($"curl -fsS http://{nodes[2].Address}:2381/metrics | grep -q etcd_server_has_leader");
         Succeed("Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh | Test-EtcdClusterHealth -Wait");
     }
