@@ -135,10 +135,10 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             + $"--bump-revision {bump} --mark-compacted{(request.Survivor is null ? "" : " --skip-hash-check")}";
         return Steps(
         [
-            Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", request.Targets[0])),
+            Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", Topology.Members[0])),
             $"Copy {source} to /var/tmp/snapshot.db on {string.Join(", ", members.AsEnumerable())}.",
             .. members.Select(member => Step($"On {member}:", $"sh -ec {PosixShell.Quote(RestoreScript(member))}")),
-            Step("Only if that has succeeded on each of these hosts, run there:", Systemctl("start --no-block", members[0])),
+            Step("Only if that has succeeded on each of these hosts, run there:", Systemctl("start --no-block", Topology.Members[0])),
             "Start the API servers, and refresh the topology with Import-EtcdCluster -Refresh.",
         ]);
 

@@ -69,7 +69,7 @@ public sealed class OtherToolInstructionsTests
     [Theory]
     [InlineData("renew", "On infra2", "kubeadm certs renew etcd-server", "kubeadm certs renew apiserver-etcd-client")]
     [InlineData("change a flag", "etcd.local.extraArgs", "edit configmap kubeadm-config", "infra0, infra1, infra2")]
-    [InlineData("uninstall", "On infra2", "kubeadm reset", "delete node infra2")]
+    [InlineData("uninstall", "only on infra2", "kubeadm reset", "delete node infra2")]
     [InlineData("replace a host", "Remove-EtcdMember", "delete node infra2", "--print-join-command")]
     public void The_kubeadm_commands_name_the_nodes_of_this_cluster(string request, string first, string second, string third)
         => Wording.Mentions(ManagerRule.Instructions(Stacked, Requests[request]), first, second, third);
@@ -81,7 +81,7 @@ public sealed class OtherToolInstructionsTests
     [InlineData("change an address", "member update 3 --peer-urls https://10.0.1.8:2380", "systemctl cat etcd-main.service")]
     [InlineData("defragment offline", "etcdutl defrag --data-dir /srv/etcd\n", "systemctl start etcd-main.service")]
     [InlineData("restore a snapshot", "/backups/prod.db", "--data-dir /srv/etcd/restored --name infra1 ")]
-    [InlineData("restore a snapshot", "--initial-cluster infra0=https://10.0.0.6:2380,infra1=", "--mark-compacted\n")]
+    [InlineData("restore a snapshot", "--initial-cluster infra0=https://10.0.0.6:2380,infra1=", "--mark-compacted;")]
     [InlineData("restore a survivor alone", "--initial-cluster infra2=https://10.0.0.8:2380 ", "--skip-hash-check")]
     public void The_systemd_commands_have_the_unit_the_paths_and_the_IDs_of_this_cluster(string request, string first, string second)
         => Wording.Mentions(ManagerRule.Instructions(Services, Requests[request]), first, second);

@@ -57,7 +57,8 @@ public sealed partial class SafetyRulesTests
     {
         ClusterFacts facts = State(state);
 
-        Assert.All(AllBut(), operation => Assert.False(new ChangeRequest(operation, Three.Members).IsReady(facts)));
+        // The API servers are updated without the members' hosts.
+        Assert.All(AllBut(ConfigureClients), operation => Assert.False(new ChangeRequest(operation, Three.Members).IsReady(facts)));
     }
 
     [Theory]
