@@ -50,7 +50,7 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
         try
         {
             string? backOff = await hosts.TryQueryAsync(member, Query, QueryTimeout, cancellationToken);
-            bool isCleared = !string.IsNullOrEmpty(backOff)
+            bool isCleared = backOff is not null && MayBeDelayed(topology, backOff)
                 && await TryClearAsync(await hosts.OpenAsync(member, cancellationToken), topology, member, log, cancellationToken);
             _checkedAt[member.Name] = isCleared ? null : clock.GetTimestamp();
         }
@@ -63,26 +63,34 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     }
 
     /// <summary>
-    /// Restarts the kubelet if etcd is in CrashLoopBackOff. Does nothing on a Kubernetes node, or if <see cref="NextStartRule"/> forbids
-    /// the start.
+    /// Restarts the kubelet if it delays the start of etcd. Does nothing if <see cref="NextStartRule"/> forbids the start.
     /// </summary>
     /// <returns>True if the kubelet was restarted.</returns>
     public static async Task<bool> TryClearAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, OperationLog log, CancellationToken cancellationToken)
     {
         string backOff = await session.QueryAsync(Query, cancellationToken);
-        HostEtcd? host = backOff.Length == 0 ? null : await session.QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
+        HostEtcd? host = MayBeDelayed(topology, backOff)
+            ? await session.QueryAsync(HostEtcd.Query(topology, member), cancellationToken)
+            : null;
         if (host is not { Own.Count: 0, Manifest: not null, IsKubeletRunning: true }
             || NextStartRule.Refusal(session.HostName, topology, member, host) is not null)
         {
             return false;
         }
 
-        log.Verbose($"{member}: etcd is in the kubelet's crash back-off ({backOff}). Restarting the kubelet to clear the back-off. "
-            + "Running containers are not stopped.");
+        string delay = backOff.Length == 0
+            ? "the kubelet has not started etcd. Restarting the kubelet."
+            : $"etcd is in the kubelet's crash back-off ({backOff}). Restarting the kubelet to clear the back-off.";
+        log.Verbose($"{member}: {delay} Running containers are not stopped.");
         RemoteOutput restarted = await session.ChangeAsync(
             "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", RestartTimeout, cancellationToken);
         restarted.ThrowIfFailed();
         return true;
     }
+
+    // While a stacked member's manifest is away, the kubelet tries to delete its mirror pod through the node's own API server, which hangs
+    // without that member. Each attempt blocks the kubelet for 34 s, so it may not notice for minutes that the manifest is back.
+    private static bool MayBeDelayed(EtcdTopology topology, string backOff)
+        => backOff.Length > 0 || topology.ManagedBy == EtcdManager.Kubeadm;
 }
