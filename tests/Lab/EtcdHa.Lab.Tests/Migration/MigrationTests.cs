@@ -68,7 +68,7 @@ public sealed class MigrationTests(OwnClusters clusters)
 
         using (var imported = OperatorFolder.Import(folder.Path + "-imported"))
         {
-            Assert.Equal("ManagedByOtherTool", imported.ErrorOf("T | Update-EtcdCertificate -WhatIf"));
+            Assert.Equal("OperationUnfinished", imported.ErrorOf("T | Update-EtcdCertificate -WhatIf"));
             imported.Succeed($"{Move} -WhatIf");
         }
 
@@ -78,7 +78,9 @@ public sealed class MigrationTests(OwnClusters clusters)
         Assert.Equal(EtcdFindingId.MigrationUnfinished, finding.Id);
 
         cluster.Old[1].Root($"mv {MemberData.Manifest} /etc/kubernetes/etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.1; done");
-        Assert.Equal("stopped by Move-EtcdCluster", folder.Succeed("(T | Get-EtcdMember -Member infra1).Reason").Text().Split(" (")[0]);
+        Assert.Equal(
+            "stopped by Stop-EtcdMember or Move-EtcdCluster",
+            folder.Succeed("(T | Get-EtcdMember -Member infra1).Reason").Text().Split(" (")[0]);
         MemberData.LoseHost(cluster.New[2]);
         folder.Succeed(finding.Actions.Single(action => action.Condition == EtcdActionCondition.ChangeIsUnwanted).Command);
 
