@@ -1,5 +1,5 @@
-using System.Management.Automation;
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -126,9 +126,10 @@ public sealed class RealKubernetesTests
 
         Assert.Equal("RestoreEncryptionKeyMissing", folder.ErrorOf(Rollback));
 
-        ErrorRecord error = folder.Run($"{Rollback} -AllowMissingEncryptionKey -HealthTimeout 45").Errors[0];
-        Assert.Contains("[-]informer-sync failed", error.Exception.Message, StringComparison.Ordinal);
-        folder.Succeed(error.ErrorDetails.RecommendedAction.Split("To undo the rollback, run: ")[1]);
+        ScriptResult forced = folder.Run($"{Rollback} -AllowMissingEncryptionKey -HealthTimeout 45");
+        Assert.Contains("[-]informer-sync failed", forced.Errors[0].Exception.Message, StringComparison.Ordinal);
+        folder.Succeed(forced.Warnings.SelectMany(warning => warning.Split('\n', StringSplitOptions.TrimEntries))
+            .Single(line => line.StartsWith("Restore-EtcdCluster ", StringComparison.Ordinal)));
         controlPlane.Kubectl("get secrets --all-namespaces");
 
         void EncryptWith(string key)

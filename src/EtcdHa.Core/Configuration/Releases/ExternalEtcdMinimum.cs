@@ -20,7 +20,7 @@ internal static class ExternalEtcdMinimum
         // Do not recommend kubeadm's exact minimum, because that release may have no image and has more known defects.
         Version advised = KubernetesReleases.NewestEtcd(minimum.Minor)!;
         return $"kubeadm {kubeadm} requires an external etcd of version {minimum} or newer, but the topology has etcd {etcd}. kubeadm init "
-            + $"will fail its preflight check ExternalEtcdVersion. A running cluster needs an upgrade, such as "
-            + $"Update-EtcdCluster -EtcdVersion {advised}. For a new cluster, run New-EtcdTopology with a newer -ImageTag.";
+            + $"will fail its preflight check ExternalEtcdVersion. Use a newer etcd, such as {advised}. For a running cluster, see "
+            + "about_EtcdHa_UpgradeRollback. For a new cluster, run New-EtcdTopology with a newer -ImageTag.";
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -29,17 +30,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private EtcdQuorum? _verified;
     private long _verifiedRevision;
     private string? _undoSnapshot;
-    private string? _undoCluster;
 
     public RestoreChecks Checks { get; } = new(context, request, quorumGuard);
-
-    /// <summary>The command that undoes a rollback; null if this run has saved no snapshot.</summary>
-    public string? UndoCommand => _undoSnapshot is null ? null : CommandText.For(
-        context.Topology, "Restore-EtcdCluster",
-        $"-SnapshotPath {CommandText.Quote(_undoSnapshot)} -ClusterName {CommandText.Argument($"{context.Topology}")} -Rollback"
-            + (_undoCluster is null ? "" : $" -SourceCluster {_undoCluster}")
-            + (request.LostMembers.Count == 0 ? "" : $" -LostMember {string.Join(", ", request.LostMembers.Select(CommandText.Argument))}")
-            + CommandText.StagingArgument(context.Topology, context.StagingPath));
 
     private RestoreInspector Inspector => field ??= new(context, request, Checks);
 
@@ -101,8 +93,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         _undoSnapshot = saved.Path;
 
         // Data that was lost or restored by hand can lack the UID, and the member IDs that identify it now change with the restore.
-        _undoCluster = saved.ClusterUid == context.Topology.ClusterUid ? null : ClusterIdentity.Of(saved, null).Name;
-        context.Events.Warning($"To undo the rollback, run: {UndoCommand}");
+        string? sourceCluster = saved.ClusterUid == context.Topology.ClusterUid ? null : ClusterIdentity.Of(saved, null).Name;
+        context.Events.Warn(
+            $"The data from before the rollback is in the snapshot {saved.Path}.", FollowUps.UndoRollback(saved.Path, sourceCluster));
     }
 
     /// <summary>Stops a running cluster. No data is replaced until all members have stopped.</summary>

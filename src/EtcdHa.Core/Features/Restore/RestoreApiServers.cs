@@ -59,18 +59,16 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     public bool HasFailed => _failures.Count > 0;
 
     /// <summary>Returns the error to report after <see cref="RestartAsync"/>, if <see cref="HasFailed"/>.</summary>
-    /// <param name="undo">The command that undoes the restore; null if there is none.</param>
-    public EtcdClusterException Failure(string? undo)
-        => Failure(Topology, _servers.Select(s => s.HostName).Union(_failures.Select(f => f.Host)).Except(_restarted), _failures, undo);
+    public EtcdClusterException Failure()
+        => Failure(Topology, _servers.Select(s => s.HostName).Union(_failures.Select(f => f.Host)).Except(_restarted), _failures);
 
     /// <summary>Returns the error for the API servers on some hosts, which are not ready after a restore.</summary>
     public static EtcdClusterException Failure(
-        EtcdTopology topology, IEnumerable<string> hosts, IReadOnlyList<(string Host, EtcdHaException Error)> failures, string? undo)
+        EtcdTopology topology, IEnumerable<string> hosts, IReadOnlyList<(string Host, EtcdHaException Error)> failures)
     {
         string left = string.Join(", ", hosts);
         string why = string.Join(" ", failures.Select(f => f.Error.Message));
-        string advice = undo is null ? "Get-EtcdBackup lists other backups." : $"To undo the rollback, run: {undo}";
-        return new(failures[0].Error, EtcdError.RestoreApiServerRestartFailed, topology, left, why, advice) { Subject = topology };
+        return new(failures[0].Error, EtcdError.RestoreApiServerRestartFailed, topology, left, why) { Subject = topology };
     }
 
     private EtcdTopology Topology => context.Topology;
@@ -152,7 +150,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         }
     }
 
-    /// <summary>Restarts the API servers one at a time. Failed restarts are reported through <see cref="Failure(string?)"/>.</summary>
+    /// <summary>Restarts the API servers one at a time. Failed restarts are reported through <see cref="Failure()"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
         // Restart even if no other API server is ready. A cache with data from before the restore is worse than a short outage.

@@ -136,7 +136,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             {
                 Verify = token => Restore.VerifyAsync(state, token),
             },
-            stacked.Start(() => Restore.UndoCommand),
+            stacked.Start,
             new Phase("restart-api-servers", $"Restart one API server at a time, to empty its cache{ApiServers.OutageNotice}")
             {
                 Pending = ApiServers.Changes,
@@ -268,7 +268,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     {
         if (ApiServers.HasFailed)
         {
-            Context.Events.Incomplete(ApiServers.Failure(Restore.UndoCommand));
+            Context.Events.Incomplete(ApiServers.Failure());
         }
 
         return Task.CompletedTask;

@@ -24,11 +24,10 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
         OnFailure = StartAgainAsync,
     }.When(state.IsStacked && state.Pending.Length > 0);
 
-    /// <param name="undo">Returns the command that undoes the restore; null if there is none.</param>
-    public Phase Start(Func<string?> undo) => new Phase("start-control-plane", $"Start {Components}, and wait for the API server")
+    public Phase Start => new Phase("start-control-plane", $"Start {Components}, and wait for the API server")
     {
         Pending = Change.On(state.Members, "move their manifests back"),
-        Apply = token => StartAsync(undo(), token),
+        Apply = StartAsync,
     }.When(state.IsStacked);
 
     /// <summary>The message about what the operator still has to do in Kubernetes.</summary>
@@ -75,7 +74,7 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
         => context.OnHostsAsync(Nodes, (_, session, token) => StoppedControlPlane.StartAsync(session, token), cancellationToken);
 
     // An API server that does not become ready must not keep the restore of etcd from finishing.
-    private async Task StartAsync(string? undo, CancellationToken cancellationToken)
+    private async Task StartAsync(CancellationToken cancellationToken)
     {
         await context.OnHostsAsync(state.Members, (_, session, token) => StoppedControlPlane.StartAsync(session, token), cancellationToken);
         await context.OnHostsAsync(
@@ -96,7 +95,7 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
 
         if (_failures.Count > 0)
         {
-            context.Events.Incomplete(RestoreApiServers.Failure(state.Desired, _failures.Select(f => f.Host), _failures, undo));
+            context.Events.Incomplete(RestoreApiServers.Failure(state.Desired, _failures.Select(f => f.Host), _failures));
         }
     }
 }

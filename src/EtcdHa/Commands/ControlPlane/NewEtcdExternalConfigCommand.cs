@@ -14,8 +14,7 @@ namespace EtcdHa.Commands;
 /// paths of three files on the control plane host: the etcd CA certificate, the API server's client certificate, and that certificate's
 /// key. Add controlPlaneEndpoint and your other control plane settings to the document.</para>
 /// <para>kubeadm refuses an external etcd that is older than a minimum version. That minimum can differ between kubeadm patch releases. If
-/// the topology's etcd version is too old, the cmdlet writes a warning. The warning shows the Update-EtcdCluster command that you can run
-/// to upgrade etcd.</para>
+/// the topology's etcd version is too old, the cmdlet writes a warning. The warning names a version that kubeadm accepts.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>

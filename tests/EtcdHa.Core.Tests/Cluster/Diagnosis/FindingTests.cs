@@ -332,6 +332,18 @@ public sealed class FindingTests
         Assert.Contains($"Register-EtcdBackupSchedule '{Healthy.Topology.Path}'", steps, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(EtcdManager.EtcdHa, true)]
+    [InlineData(EtcdManager.Systemd, false)]
+    public void The_undo_of_a_rollback_is_recommended_only_if_it_would_be_allowed(EtcdManager manager, bool isRecommended)
+    {
+        ClusterFacts facts = Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } };
+
+        string? steps = ErrorAdvice.AfterWarnings([FollowUps.UndoRollback("/staging/saved.db", "other")], facts);
+
+        Assert.Equal(isRecommended, steps?.Contains("-Rollback -SourceCluster other", StringComparison.Ordinal) == true);
+    }
+
     [Fact]
     public void A_warning_leads_to_the_diagnosis_if_its_command_would_be_refused()
     {

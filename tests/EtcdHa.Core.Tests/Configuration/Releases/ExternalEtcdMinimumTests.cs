@@ -30,7 +30,7 @@ public sealed class ExternalEtcdMinimumTests
     [InlineData("v3.5.23", "v1.99.0", "3.5.24")]
     [InlineData("latest", "v1.36.3", null)]
     public void The_minimum_depends_on_the_patch_release_and_the_warning_names_the_upgrade(string tag, string kubeadm, string? upgrade) =>
-        Assert.Equal(upgrade, Warning(tag, kubeadm)?.Split("Update-EtcdCluster -EtcdVersion ")[1].Split(". ")[0]);
+        Assert.Equal(upgrade, Warning(tag, kubeadm)?.Split("such as ")[1].Split(". ")[0]);
 
     [Fact]
     public void Every_kubeadm_accepts_the_etcd_that_it_installs() => Assert.All(

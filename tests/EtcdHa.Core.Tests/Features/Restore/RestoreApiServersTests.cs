@@ -18,8 +18,6 @@ public sealed class RestoreApiServersTests
         await servers.RestartAsync(TestContext.Current.CancellationToken);
 
         Assert.Contains("cp1", Assert.Single(warnings), StringComparison.Ordinal);
-        EtcdClusterException failure = servers.Failure(undo: "Restore-EtcdCluster -Rollback");
-        Assert.Equal("RestoreApiServerRestartFailed", failure.ErrorId);
-        Assert.EndsWith("Restore-EtcdCluster -Rollback", failure.RecommendedAction, StringComparison.Ordinal);
+        Assert.Equal("RestoreApiServerRestartFailed", servers.Failure().ErrorId);
     }
 }

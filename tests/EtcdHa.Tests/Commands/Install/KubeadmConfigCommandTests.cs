@@ -114,7 +114,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     {
         Run($"$null = {GuideTopology} {topology} -WarningVariable first | New-EtcdExternalConfig {config} -WarningVariable second");
 
-        const string Count = "@({0} | Where-Object Message -like '*Update-EtcdCluster -EtcdVersion 3.5.24*').Count";
+        const string Count = "@({0} | Where-Object Message -like '*such as 3.5.24*').Count";
         Assert.Equal(ofTopology, One<int>(Count.Replace("{0}", "$first", StringComparison.Ordinal)));
         Assert.Equal(ofConfig, One<int>(Count.Replace("{0}", "$second", StringComparison.Ordinal)));
     }
