@@ -81,7 +81,7 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
         }
 
         // An operator may use this file as the topology. Its edits are then honored already.
-        bool isHonored = TopologyStore.TryLoad(path) is { } edited && TopologyStore.AreEqual(edited, topology);
+        bool isHonored = TopologyFiles.TryLoad(path) is { } edited && TopologyStore.AreEqual(edited, topology);
         return isHonored ? null : new(GeneratedFile.Topology, null, path, original, text);
     }
 

@@ -15,7 +15,7 @@ namespace EtcdHa.Core.Staging;
 /// that the staged copy confirms. A token that was generated for the variable gives way to the staged token. If the file lacks them, the
 /// schedule comes from the staged copy alone, and the staged control plane hosts are added to the variable's.</para>
 /// </remarks>
-internal static partial class TopologyStore
+internal static class TopologyStore
 {
     /// <summary>Returns the topology with the recorded fields that the rule above chooses.</summary>
     /// <exception cref="EtcdStagingException">See <see cref="WithStaged"/>.</exception>
@@ -50,7 +50,7 @@ internal static partial class TopologyStore
 
         try
         {
-            Edit(path, change);
+            TopologyFiles.Edit(path, change);
         }
         catch (EtcdHaException e)
         {
@@ -94,7 +94,7 @@ internal static partial class TopologyStore
     /// </summary>
     public static EtcdTopology WithFile(EtcdTopology topology, string stagingPath)
     {
-        if (topology.Path is not { } path || TryLoad(path) is not { } file || !IsSameCluster(file, topology))
+        if (topology.Path is not { } path || TopologyFiles.TryLoad(path) is not { } file || !IsSameCluster(file, topology))
         {
             return topology;
         }
@@ -107,7 +107,8 @@ internal static partial class TopologyStore
 
         // An earlier command may have been unable to write the ID to the file.
         bool IsIdConfirmedByStagedCopy()
-            => topology.ClusterId is not null && TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId == topology.ClusterId;
+            => topology.ClusterId is not null
+                && TopologyFiles.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId == topology.ClusterId;
         if (file.ClusterId == topology.ClusterId || IsIdConfirmedByStagedCopy())
         {
             return topology;
@@ -167,7 +168,7 @@ internal static partial class TopologyStore
     /// <summary>The part of <see cref="Resolve"/> for the control plane hosts and the backup schedule.</summary>
     public static EtcdTopology WithSettings(EtcdTopology topology, string stagingPath)
     {
-        EtcdTopology? file = topology.Path is null ? null : IfSameCluster(TryLoad(topology.Path), topology);
+        EtcdTopology? file = topology.Path is null ? null : IfSameCluster(TopologyFiles.TryLoad(topology.Path), topology);
         EtcdTopology? staged = IfSameCluster(FindStaged(stagingPath), topology);
         if (file is null && staged is null)
         {

@@ -59,7 +59,7 @@ public sealed class MemberCompleter : ValueCompleter
             EtcdTopology topology;
             try
             {
-                topology = TopologyStore.Load(file);
+                topology = TopologyFiles.Load(file);
             }
             catch (EtcdHaException)
             {

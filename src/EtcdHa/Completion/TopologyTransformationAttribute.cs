@@ -58,7 +58,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     /// <exception cref="EtcdTopologyException">The file is unreadable or invalid.</exception>
     internal static EtcdTopology Read(string file, Action<string> warn)
     {
-        ValidatedTopology validated = TopologyRules.Validate(TopologyStore.Load(file));
+        ValidatedTopology validated = TopologyRules.Validate(TopologyFiles.Load(file));
         foreach (string warning in validated.RepeatedWarnings)
         {
             warn($"{file}: {warning}");
@@ -99,7 +99,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
 
         try
         {
-            return TopologyStore.TryLoad(engine.SessionState.Path.GetUnresolvedProviderPathFromPSPath(path)) is not null;
+            return TopologyFiles.TryLoad(engine.SessionState.Path.GetUnresolvedProviderPathFromPSPath(path)) is not null;
         }
         catch (SessionStateException)
         {

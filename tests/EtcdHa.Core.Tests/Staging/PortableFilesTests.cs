@@ -23,21 +23,21 @@ public sealed class PortableFilesTests : IDisposable
         string file = _folder["repo/cluster/etcd.yaml"];
         EtcdTopology topology = Samples.Guide() with { Ssh = new() { IdentityFile = [_folder[key]] } };
 
-        TopologyStore.Export(topology, file, withSchema: false, replace: false);
-        TopologyStore.Export(topology, file, withSchema: false, replace: false);
+        TopologyFiles.Export(topology, file, withSchema: false, replace: false);
+        TopologyFiles.Export(topology, file, withSchema: false, replace: false);
 
         Assert.Equal([written ?? _folder[key]], AsWritten(file).Ssh.IdentityFile!);
-        Assert.Equal([_folder[key]], TopologyStore.Load(file).Ssh.IdentityFile!);
+        Assert.Equal([_folder[key]], TopologyFiles.Load(file).Ssh.IdentityFile!);
     }
 
     [Fact]
     public void A_path_that_an_update_adds_is_relative_too()
     {
         string file = _folder["etcd.yaml"];
-        TopologyStore.Export(Samples.Guide(), file, withSchema: false, replace: false);
+        TopologyFiles.Export(Samples.Guide(), file, withSchema: false, replace: false);
         var added = new EtcdMember("infra3", "10.0.0.9") { SshTarget = new("10.0.0.9") { KnownHostsFile = [_folder["hosts"], "~/hosts"] } };
 
-        TopologyStore.Edit(file, old => old with { Members = [.. old.Members, added] });
+        TopologyFiles.Edit(file, old => old with { Members = [.. old.Members, added] });
 
         Assert.Equal(["./hosts", "~/hosts"], AsWritten(file).Members[3].SshTarget!.KnownHostsFile!);
     }

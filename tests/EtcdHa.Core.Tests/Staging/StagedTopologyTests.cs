@@ -77,7 +77,7 @@ public sealed class StagedTopologyTests
     public void A_staged_topology_without_a_token_yet_does_not_override_a_specified_token()
     {
         using var folder = new TemporaryFolder();
-        TopologyStore.Export(With("new"), folder["topology.yaml"], withSchema: false, replace: false);
+        TopologyFiles.Export(With("new"), folder["topology.yaml"], withSchema: false, replace: false);
 
         Assert.Equal("abc", TopologyStore.WithStaged(With("abc"), folder.Path).InitialClusterToken);
     }

@@ -15,21 +15,21 @@ public sealed class TopologyStoreTests : IDisposable
     [Fact]
     public void A_topology_is_written_with_its_schema_beside_it_and_read_back()
     {
-        TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false);
+        TopologyFiles.Export(Samples.Guide(), File1, withSchema: true, replace: false);
 
         Assert.Equal(TopologyFile.Schema, File.ReadAllText(_folder[TopologyFile.SchemaFileName]));
-        Assert.Equal(Samples.Guide().Members, TopologyStore.Load(File1).Members);
+        Assert.Equal(Samples.Guide().Members, TopologyFiles.Load(File1).Members);
         Assert.Equal(["cluster.yaml", TopologyFile.SchemaFileName], Entries());
     }
 
     [Fact]
     public void The_same_topology_again_leaves_the_files_alone()
     {
-        TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false);
+        TopologyFiles.Export(Samples.Guide(), File1, withSchema: true, replace: false);
         File.SetLastWriteTimeUtc(File1, DateTime.UnixEpoch);
 
-        TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false);
-        TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true);
+        TopologyFiles.Export(Samples.Guide(), File1, withSchema: true, replace: false);
+        TopologyFiles.Export(Samples.Guide(), File1, withSchema: false, replace: true);
 
         Assert.Equal(DateTime.UnixEpoch, File.GetLastWriteTimeUtc(File1));
     }
@@ -38,27 +38,27 @@ public sealed class TopologyStoreTests : IDisposable
     public void Member_changes_are_written_to_the_file_and_keep_the_member_order()
     {
         EtcdTopology old = Samples.Guide();
-        TopologyStore.Export(old, File1, withSchema: false, replace: false);
+        TopologyFiles.Export(old, File1, withSchema: false, replace: false);
         EtcdTopology replaced = old with { ClusterId = "beef" };
         var added = new EtcdMember("infra9", "10.0.0.99");
 
-        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced, old.Members[0]));
-        Assert.Equal(("beef", old.Members[0]), (TopologyStore.Load(File1).ClusterId, TopologyStore.Load(File1).Members[0]));
-        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members, added] }, added));
-        Assert.Equal([.. old.Members, added], TopologyStore.Load(File1).Members);
-        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
-        Assert.Equal([.. old.Members.Skip(1), added], TopologyStore.Load(File1).Members);
+        TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced, old.Members[0]));
+        Assert.Equal(("beef", old.Members[0]), (TopologyFiles.Load(File1).ClusterId, TopologyFiles.Load(File1).Members[0]));
+        TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members, added] }, added));
+        Assert.Equal([.. old.Members, added], TopologyFiles.Load(File1).Members);
+        TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
+        Assert.Equal([.. old.Members.Skip(1), added], TopologyFiles.Load(File1).Members);
 
         EtcdMember moved = added with { Address = "10.0.0.98", SshTarget = new("admin@spare") };
-        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
+        TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
         EtcdMember renamed = moved with { Name = "web" };
-        TopologyStore.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));
-        Assert.Equal([.. old.Members.Skip(1), renamed], TopologyStore.Load(File1).Members);
+        TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));
+        Assert.Equal([.. old.Members.Skip(1), renamed], TopologyFiles.Load(File1).Members);
 
         File.AppendAllText(File1, "# ours\n");
-        TopologyStore.Edit(File1, file => file.WithMemberOf(old, renamed));
-        Assert.Equal(old.Members.Skip(1), TopologyStore.Load(File1).Members);
-        Assert.Equal("beef", TopologyStore.Load(File1).ClusterId);
+        TopologyFiles.Edit(File1, file => file.WithMemberOf(old, renamed));
+        Assert.Equal(old.Members.Skip(1), TopologyFiles.Load(File1).Members);
+        Assert.Equal("beef", TopologyFiles.Load(File1).ClusterId);
         Assert.EndsWith("# ours\n", File.ReadAllText(File1), StringComparison.Ordinal);
     }
 
@@ -68,13 +68,13 @@ public sealed class TopologyStoreTests : IDisposable
         File.WriteAllText(File1, "mine");
 
         EtcdStagingException error =
-            Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false));
+            Assert.Throws<EtcdStagingException>(() => TopologyFiles.Export(Samples.Guide(), File1, withSchema: true, replace: false));
 
         Assert.Equal("FileAlreadyExists", error.ErrorId);
         Assert.Equal("mine", File.ReadAllText(File1));
         Assert.Equal(["cluster.yaml"], Entries());
 
-        TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true);
+        TopologyFiles.Export(Samples.Guide(), File1, withSchema: false, replace: true);
         Assert.Equal(TopologyFile.Write(Samples.Guide()), File.ReadAllText(File1));
     }
 
@@ -85,7 +85,7 @@ public sealed class TopologyStoreTests : IDisposable
         File.WriteAllText(_folder["real.yaml"], "mine");
         File.CreateSymbolicLink(File1, "real.yaml");
 
-        TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true);
+        TopologyFiles.Export(Samples.Guide(), File1, withSchema: false, replace: true);
 
         Assert.Equal("real.yaml", new FileInfo(File1).LinkTarget);
         Assert.Equal(TopologyFile.Write(Samples.Guide()), File.ReadAllText(_folder["real.yaml"]));
@@ -99,7 +99,7 @@ public sealed class TopologyStoreTests : IDisposable
             File.SetUnixFileMode(_folder.Path, (UnixFileMode)0x1FF);
         }
 
-        TopologyStore.Export(Samples.Guide(), File1, withSchema: true, replace: false);
+        TopologyFiles.Export(Samples.Guide(), File1, withSchema: true, replace: false);
 
         Assert.True(File.Exists(File1));
     }
@@ -109,10 +109,10 @@ public sealed class TopologyStoreTests : IDisposable
     {
         Directory.CreateDirectory(File1);
 
-        EtcdTopologyException read = Assert.Throws<EtcdTopologyException>(() => TopologyStore.Load(File1));
+        EtcdTopologyException read = Assert.Throws<EtcdTopologyException>(() => TopologyFiles.Load(File1));
         EtcdStagingException write =
-            Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Guide(), File1, withSchema: false, replace: true));
-        EtcdTopologyException missing = Assert.Throws<EtcdTopologyException>(() => TopologyStore.Load(_folder["missing.yaml"]));
+            Assert.Throws<EtcdStagingException>(() => TopologyFiles.Export(Samples.Guide(), File1, withSchema: false, replace: true));
+        EtcdTopologyException missing = Assert.Throws<EtcdTopologyException>(() => TopologyFiles.Load(_folder["missing.yaml"]));
 
         Assert.Equal(
             ("TopologyFileUnreadable", "TopologyFileUnwritable", "TopologyFileUnreadable"), (read.ErrorId, write.ErrorId, missing.ErrorId));
@@ -124,18 +124,18 @@ public sealed class TopologyStoreTests : IDisposable
     public void A_version_change_is_written_to_the_file_and_relative_paths_stay_relative()
     {
         EtcdTopology guide = Samples.Guide() with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" };
-        TopologyStore.Export(
+        TopologyFiles.Export(
             guide with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
-        EtcdTopology desired = TopologyStore.Load(File1) with { ImageTag = "3.5.30-0", ExtraArgs = [new("snapshot-count", "9")] };
+        EtcdTopology desired = TopologyFiles.Load(File1) with { ImageTag = "3.5.30-0", ExtraArgs = [new("snapshot-count", "9")] };
 
-        TopologyStore.Edit(File1, file => file.WithVersionOf(desired));
-        EtcdTopology now = TopologyStore.Load(File1);
+        TopologyFiles.Edit(File1, file => file.WithVersionOf(desired));
+        EtcdTopology now = TopologyFiles.Load(File1);
         Assert.Equal(("3.5.30-0", "9"), (now.ImageTag, Assert.Single(now.ExtraArgs).Value));
         Assert.DoesNotContain(_folder.Path, File.ReadAllText(File1), StringComparison.Ordinal);
 
         File.AppendAllText(File1, "# ours\n");
-        TopologyStore.Edit(File1, file => file.WithVersionOf(guide));
-        Assert.Equal(guide.ImageTag, TopologyStore.Load(File1).ImageTag);
+        TopologyFiles.Edit(File1, file => file.WithVersionOf(guide));
+        Assert.Equal(guide.ImageTag, TopologyFiles.Load(File1).ImageTag);
     }
 
     [Integration]
@@ -151,11 +151,11 @@ public sealed class TopologyStoreTests : IDisposable
                 JumpHost = [new("a") { IdentityAgent = "agent" }],
             },
         };
-        TopologyStore.Export(topology, File1, withSchema: false, replace: false);
+        TopologyFiles.Export(topology, File1, withSchema: false, replace: false);
 
-        Assert.Equal([_folder["keys/id"], "~/.ssh/id", "/abs/id"], TopologyStore.Load(File1).Ssh.IdentityFile);
-        Assert.Equal("$AGENT", TopologyStore.Load(File1).Ssh.IdentityAgent);
-        Assert.Equal(_folder["agent"], Assert.Single(TopologyStore.Load(File1).Ssh.JumpHost!).IdentityAgent);
+        Assert.Equal([_folder["keys/id"], "~/.ssh/id", "/abs/id"], TopologyFiles.Load(File1).Ssh.IdentityFile);
+        Assert.Equal("$AGENT", TopologyFiles.Load(File1).Ssh.IdentityAgent);
+        Assert.Equal(_folder["agent"], Assert.Single(TopologyFiles.Load(File1).Ssh.JumpHost!).IdentityAgent);
     }
 
     [Theory]
@@ -165,9 +165,9 @@ public sealed class TopologyStoreTests : IDisposable
     {
         EtcdTopology guide = Samples.Guide();
         EtcdMember member = guide.Members[0] with { SshTarget = new EtcdSshTarget("h") { ConfigFile = text } };
-        TopologyStore.Export(guide with { Members = [member, .. guide.Members.Skip(1)] }, File1, withSchema: false, replace: false);
+        TopologyFiles.Export(guide with { Members = [member, .. guide.Members.Skip(1)] }, File1, withSchema: false, replace: false);
 
-        Assert.Equal(isPath ? _folder[text] : text, TopologyStore.Load(File1).Members[0].SshTarget!.ConfigFile);
+        Assert.Equal(isPath ? _folder[text] : text, TopologyFiles.Load(File1).Members[0].SshTarget!.ConfigFile);
     }
 
     private string[] Entries()

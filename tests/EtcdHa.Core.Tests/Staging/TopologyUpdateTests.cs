@@ -90,12 +90,12 @@ public sealed class TopologyUpdateTests : IDisposable
         foreach (Func<EtcdTopology, EtcdTopology> change in Tier.Sample(pairs, 11))
         {
             File.WriteAllText(Path, text.ReplaceLineEndings(newline));
-            string desired = TopologyFile.Write(change(TopologyStore.Load(Path)));
+            string desired = TopologyFile.Write(change(TopologyFiles.Load(Path)));
 
-            TopologyStore.Edit(Path, change);
+            TopologyFiles.Edit(Path, change);
 
             string edited = File.ReadAllText(Path);
-            Assert.Equal(desired, TopologyFile.Write(TopologyStore.Load(Path)));
+            Assert.Equal(desired, TopologyFile.Write(TopologyFiles.Load(Path)));
             Assert.Equal(edited.ReplaceLineEndings(newline), edited);
             string[] kept = ["# Production", "# rack 1", "2379", "# default"];
             Assert.True(kept.All(edited.Contains), edited);
@@ -112,7 +112,7 @@ public sealed class TopologyUpdateTests : IDisposable
             File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
 
-        TopologyStore.Edit(Path, t => t with
+        TopologyFiles.Edit(Path, t => t with
         {
             ClusterId = "beef",
             Members = [t.Members[0] with { Address = "10.0.0.9" }, t.Members[1] with { SshTarget = null }, new("d", "10.0.0.10")],

@@ -41,7 +41,7 @@ internal static class EditImport
         // The topology file comes first, because the edits exist nowhere else once the staged files are overwritten.
         if (topology.Path is { } path)
         {
-            TopologyStore.Edit(path, file => Apply(copy ?? file, differences));
+            TopologyFiles.Edit(path, file => Apply(copy ?? file, differences));
         }
 
         foreach (StagedEdit edit in edits)
@@ -54,7 +54,7 @@ internal static class EditImport
 
     // The edited copy replaces the topology, so it must not be older than the topology.
     private static EtcdTopology ReadCopy(EtcdTopology topology, StagedEdit edit) => TopologyStore.StagedText(topology) == edit.Original
-        ? TopologyStore.Load(edit.Path) with { Path = topology.Path }
+        ? TopologyFiles.Load(edit.Path) with { Path = topology.Path }
         : throw Unsupported(edit, "the topology has also changed since this file was generated.");
 
     private static Difference Read(EtcdTopology topology, StagedEdit edit, Action<string> warn)

@@ -53,7 +53,7 @@ internal static class CaKeyPlacement
     {
         try
         {
-            return TopologyStore.Load(path) is { CaKeyHost: null } file && file.Members.SequenceEqual(topology.Members);
+            return TopologyFiles.Load(path) is { CaKeyHost: null } file && file.Members.SequenceEqual(topology.Members);
         }
         catch (EtcdTopologyException)
         {

@@ -48,7 +48,7 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
             if (newFile is not null)
             {
                 Directory.CreateDirectory(Path.GetDirectoryName(newFile.Path)!);
-                TopologyStore.Export(newFile, newFile.Path!, withSchema: false, replace: false);
+                TopologyFiles.Export(newFile, newFile.Path!, withSchema: false, replace: false);
             }
 
             if (Files is var (certificate, key))

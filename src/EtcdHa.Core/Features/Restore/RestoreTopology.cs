@@ -42,7 +42,7 @@ internal static class RestoreTopology
         EtcdTopology saved = new BackupFiles(snapshotPath).ReadTopology()
             ?? throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, snapshotPath, "no topology was saved with it");
         SortedSet<string> missing = new(StringComparer.Ordinal);
-        EtcdTopology usable = TopologyStore.MapPaths(saved, Existing);
+        EtcdTopology usable = TopologyFiles.MapPaths(saved, Existing);
         if (missing.Count > 0)
         {
             string files = TerminalText.Sanitize(string.Join(", ", missing));

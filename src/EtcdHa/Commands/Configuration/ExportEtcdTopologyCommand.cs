@@ -64,7 +64,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
                     + "-Credential, -SudoPassword or -KeyPassphrase.");
             }
 
-            TopologyStore.Export(Topology, file, withSchema: !NoSchema, Force);
+            TopologyFiles.Export(Topology, file, withSchema: !NoSchema, Force);
             WriteVerbose($"{file}: written");
             if (PassThru)
             {

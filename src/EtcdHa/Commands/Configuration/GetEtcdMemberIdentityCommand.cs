@@ -92,7 +92,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
                 {
                     this.Attempt(file, () =>
                     {
-                        EtcdTopology topology = TopologyRules.Validate(TopologyStore.Load(file)).Topology;
+                        EtcdTopology topology = TopologyRules.Validate(TopologyFiles.Load(file)).Topology;
                         Show(topology, FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(topology)));
                     });
                 }

@@ -63,7 +63,7 @@ public sealed class ImportEtcdTopologyCommand : PSCmdlet
         file,
         () =>
         {
-            ValidatedTopology validated = TopologyRules.Validate(TopologyStore.Load(file));
+            ValidatedTopology validated = TopologyRules.Validate(TopologyFiles.Load(file));
             foreach (string warning in validated.RepeatedWarnings)
             {
                 WriteWarning($"{file}: {warning}");

@@ -80,7 +80,7 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyStore.LoadKubeadmConfig(_kubeadmConfig);
+        KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyFiles.LoadKubeadmConfig(_kubeadmConfig);
         EtcdTopology topology = cluster.Topology;
         int validHosts = 0;
         int kubeadmInspected = 0;

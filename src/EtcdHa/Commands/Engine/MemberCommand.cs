@@ -74,7 +74,7 @@ public abstract class MemberCommand : PSCmdlet, IDisposable
     /// <summary>Maps a topology file to its default staging folder, and returns any other path unchanged.</summary>
     /// <param name="path">An absolute path.</param>
     internal static string StagingFolderAt(string path)
-        => File.Exists(path) && TopologyStore.TryLoad(path) is { } topology ? DefaultStagingOf(topology) : path;
+        => File.Exists(path) && TopologyFiles.TryLoad(path) is { } topology ? DefaultStagingOf(topology) : path;
 
     /// <summary>The action that -WhatIf and -Confirm show for each member; null if members are not confirmed individually.</summary>
     private protected abstract string? Effect { get; }

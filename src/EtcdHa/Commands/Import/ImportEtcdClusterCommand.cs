@@ -215,11 +215,9 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         string staging = cluster.StagingPath;
         await using var work = new ClusterWork(
             cluster.Topology, cluster.Members, staging, ThrottleLimit, Activity, pipeline, connector, targets);
-        var importer = new ClusterImporter(work.Context, new EtcdHealthClient(), Refresh)
-        {
-            SourceCluster = SourceCluster,
-            KubernetesVersion = KubernetesVersion,
-        };
+        ClusterImporter importer = Refresh
+            ? new ClusterRefresh(work.Context, new EtcdHealthClient()) { SourceCluster = SourceCluster }
+            : new FirstImport(work.Context, new EtcdHealthClient()) { KubernetesVersion = KubernetesVersion };
         if (await importer.ObserveAsync(cancellationToken) is not { } found)
         {
             return;

@@ -82,7 +82,7 @@ public sealed class ImportEtcdKubeadmConfigCommand : PSCmdlet
 
     private void Join()
     {
-        KubeadmConfigText[] texts = [.. _files.Distinct().Select(TopologyStore.LoadKubeadmConfig)];
+        KubeadmConfigText[] texts = [.. _files.Distinct().Select(TopologyFiles.LoadKubeadmConfig)];
         ValidatedTopology validated = KubeadmConfigImport.Read(texts, KubernetesVersion);
         foreach (string warning in validated.Warnings)
         {

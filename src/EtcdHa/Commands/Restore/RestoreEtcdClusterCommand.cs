@@ -361,7 +361,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
 
     private string? KnownUid()
     {
-        EtcdTopology? known = GivenTopology ?? (CopyName is null ? TopologyStore.TryLoad(DestinationFile) : null);
+        EtcdTopology? known = GivenTopology ?? (CopyName is null ? TopologyFiles.TryLoad(DestinationFile) : null);
         if (known is null)
         {
             return null;
@@ -383,7 +383,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
             throw new EtcdTopologyException(EtcdError.RestoreParametersInvalid, "-Destination is only for a restore without a topology");
         }
 
-        EtcdTopology? existing = usesDestination && File.Exists(path) ? TopologyRules.Validate(TopologyStore.Load(path)).Topology : null;
+        EtcdTopology? existing = usesDestination && File.Exists(path) ? TopologyRules.Validate(TopologyFiles.Load(path)).Topology : null;
         if (CopyName is not null)
         {
             EtcdTopology source = given ?? RestoreTopology.SavedWith(request.SnapshotPath!, WriteWarning);

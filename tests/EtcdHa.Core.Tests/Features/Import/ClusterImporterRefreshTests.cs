@@ -89,7 +89,7 @@ public sealed class ClusterImporterRefreshTests
         TopologyStore.WriteStaged(stale, cluster.StagingPath);
         ClusterContext context = ClusterImporterTests.ContextOf(cluster, stale);
         await using ClusterHosts hosts = context.Hosts;
-        var importer = new ClusterImporter(context, new FakeEtcdClient(), isRefresh: true);
+        var importer = new ClusterRefresh(context, new FakeEtcdClient());
         return (await importer.ObserveAsync(TestContext.Current.CancellationToken))!.Topology;
     }
 }

@@ -359,7 +359,7 @@ public sealed class ClusterImporterTests
         var known = new EtcdTopology { KubernetesVersion = "", Members = [new(address, address)] };
         ClusterContext context = ContextOf(cluster, known);
         await using ClusterHosts hosts = context.Hosts;
-        var importer = new ClusterImporter(context, list ?? new MemberList(Listed(cluster)), isRefresh: false);
+        var importer = new FirstImport(context, list ?? new MemberList(Listed(cluster)));
         ImportedCluster? found = await importer.ObserveAsync(TestContext.Current.CancellationToken);
         return found is null || !includeAuthorityKey ? found : found with
         {

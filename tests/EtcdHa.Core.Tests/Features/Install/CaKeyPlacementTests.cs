@@ -44,13 +44,13 @@ public sealed class CaKeyPlacementTests
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         string file = cluster.StagingPath + ".yaml";
-        TopologyStore.Export(cluster.Topology, file, withSchema: false, replace: false);
-        EtcdTopology held = cluster.Topology = TopologyStore.Load(file);
+        TopologyFiles.Export(cluster.Topology, file, withSchema: false, replace: false);
+        EtcdTopology held = cluster.Topology = TopologyFiles.Load(file);
 
         EtcdOperation run = await cluster.RunAsync(await cluster.PlanAsync());
         CaKeyPlacement.Record(run.Topology, cluster.StagingPath, Assert.Fail);
 
-        Assert.Equal("infra0", TopologyStore.Load(file).CaKeyHost);
+        Assert.Equal("infra0", TopologyFiles.Load(file).CaKeyHost);
         cluster.Topology = TopologyStore.WithStaged(held, cluster.StagingPath);
         Assert.Equal("infra0", cluster.Topology.CaKeyHost);
         Assert.True((await cluster.PlanAsync()).IsEmpty);

@@ -5,7 +5,8 @@ using EtcdHa.Core.Documents.Kubeadm;
 
 namespace EtcdHa.Core.Staging;
 
-internal static partial class TopologyStore
+/// <summary>Reads, edits and exports one topology file. <see cref="TopologyStore"/> decides between the copies of a topology.</summary>
+internal static class TopologyFiles
 {
     /// <summary>Reads a topology file. Relative paths in the file are resolved against the file's folder.</summary>
     /// <exception cref="EtcdTopologyException">The file is not a valid topology, and the error gives the line and column of the problem. If

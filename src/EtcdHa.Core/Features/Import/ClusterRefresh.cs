@@ -1,0 +1,260 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>Updates an outdated topology from the hosts of its cluster.</summary>
+internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient etcd) : ClusterImporter(
+    context, new(context, etcd, (session, via, token) => ObservedHost.InspectAsync(session, context.Topology, via, token)))
+{
+    private SurveyedCluster[] _clusters = [];
+
+    /// <summary>The UID or ID of the cluster to follow, if EtcdHa cannot confirm that it is the topology's.</summary>
+    public string? SourceCluster { get; init; }
+
+    public override async Task<ImportedCluster?> ObserveAsync(CancellationToken cancellationToken)
+    {
+        EtcdTopology? staged = TopologyStore.FindStaged(Context.StagingPath);
+        if (staged is null)
+        {
+            ImportedStaging.RequireEmptyOrImported(Context.StagingPath);
+        }
+
+        // Use the staged CA and cluster ID only if the staging folder is the topology's. Otherwise the refresh could follow another cluster
+        // that now runs on one of the topology's addresses.
+        bool isStagedOwn = staged is not null && IsSameCluster(staged, Given);
+        EtcdTopology stale = isStagedOwn && Given is { ClusterId: null, IsTokenGenerated: true }
+            ? Given with { InitialClusterToken = staged!.InitialClusterToken, ClusterId = staged.ClusterId }
+            : Given;
+        ClusterIdentity known = isStagedOwn ? IdentityWithStaged(stale, staged!) : ClusterIdentity.Of(stale);
+        await Survey.InspectAsync(Given.Members, cancellationToken);
+        _clusters = await ClustersAsync(known.Uid, cancellationToken);
+        SurveyedCluster cluster = (_clusters.Length > 0
+            ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
+            : ClusterRecognition.WithoutData(stale, known, Survey.Hosts)) ?? throw NotFound();
+        IReadOnlyList<EtcdClusterMember> entries = await AgreedMembersAsync(cluster, cancellationToken);
+        FoundMember[] members = await FindHostsAsync(entries, entry => HostByIdentity(entry, cluster.Id), cancellationToken);
+
+        EtcdMember[] current = [.. members.Select(m => Member(m, entries))];
+        ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>().OrderBy(h => h.ClusterId is null)];
+        string ca = MostCommon(own.Select(h => h.Ca)) ?? throw NotFound();
+        ObservedHost[] configured = [.. own.Where(h => h.Name is not null)];
+        string? holder = CaKeyHostAmong(current, isStagedOwn ? staged : null);
+        bool hasLostCaKey = members.Any(m => m.Entry.Name == holder && m.Host is { Ca: not null, AppliedSettings.HasCaKey: false });
+        EtcdTopology topology = Given with
+        {
+            ClusterId = cluster.Id,
+            ClusterUid = known.Uid,
+            CaKeyHost = hasLostCaKey ? CaKeyHostOf(members, preferred: null) : holder,
+            BackupSchedule = BackupScheduleRules.Safest(own.Select(h => h.AppliedSettings.Schedule)) ?? Given.BackupSchedule,
+            InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
+                : MostCommon(configured.Select(h => h.Settings[MemberArguments.InitialClusterToken])),
+            IsTokenGenerated = configured.Length == 0 && stale.IsTokenGenerated,
+            Members = current,
+        };
+        topology = topology with { ClusterUid = cluster.Uid ?? ClusterIdentity.ChooseUid(topology, cluster.Id, Sha256Of(ca), [], []) };
+        topology = HostSettings.Apply(
+            topology, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!), Warnings);
+        if (staged is not null && !isStagedOwn && !IsSameCluster(staged, topology))
+        {
+            throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, Context.StagingPath, staged, Given);
+        }
+
+        if (topology.ManagedBy == EtcdManager.Kubeadm)
+        {
+            topology = WithApiServers(WithoutFormerNodes(topology), members);
+        }
+
+        Warnings.AddRange(members.Where(m => m.Host is null).Select(
+            m => $"The settings and certificates of member {m.Entry.Name} were not refreshed from its host. Reason: {Describe(m.Via)}."));
+        return Result(TopologyRules.Validate(topology).Topology, ca, members, own);
+    }
+
+    protected override EtcdMember GuessHost(EtcdClusterMember entry)
+        => Given.Members.FirstOrDefault(m => IsAt(m, entry)) ?? LikeListedMember(entry, keepsHostKeyPolicy: true);
+
+    // A host that has lost its member stays listed if it still has an API server, as it does in a migration.
+    private EtcdTopology WithoutFormerNodes(EtcdTopology refreshed)
+    {
+        EtcdTopology topology = refreshed with { ControlPlane = TopologyStore.WithSettings(Given, Context.StagingPath).ControlPlane };
+        foreach (EtcdMember former in Given.Members.Where(old => refreshed.Members.All(m => m.Address != old.Address)))
+        {
+            bool hasApiServer = Survey.HostAt(former.Address) is { HasApiServer: true };
+            if (!hasApiServer && topology.FindControlPlaneHost(former.SshTargetOrDefault()) is { } listed)
+            {
+                Warnings.Add($"{listed} was removed from controlPlane, because it has no member, and no API server was found on it.");
+                topology = topology.WithoutStackedNode(former);
+            }
+        }
+
+        return topology;
+    }
+
+    private ClusterIdentity IdentityWithStaged(EtcdTopology stale, EtcdTopology staged)
+    {
+        var folder = new StagingFolder(Context.StagingPath);
+        return ClusterIdentity.Of(
+            stale with { ClusterId = stale.ClusterId ?? staged.ClusterId, ClusterUid = stale.ClusterUid ?? staged.ClusterUid },
+            StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
+            Given.Members.Select(m => StagedMember.ReadCertificate(folder, folder.CertificatePath(m, KubeadmCertificates.PeerName)))
+                .OfType<PlacedCertificate>());
+    }
+
+    // Since the topology was written, a member may have been renamed or moved, and its address reused. So a name alone is no evidence.
+    private ObservedHost? HostByIdentity(EtcdClusterMember entry, string id)
+    {
+        ObservedHost[] witnesses = HostsOfCluster(id);
+        return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
+            ?? witnesses.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
+            ?? Survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && IsConfiguredAsEntry(h) && TrustsClusterCa(h));
+
+        bool IsConfiguredAsEntry(ObservedHost host) => (host.ClusterId ?? id) == id && (host.Name ?? host.Config?.NodeName) == entry.Name;
+
+        bool TrustsClusterCa(ObservedHost host) => witnesses.Any(witness => host.Trusts(witness.Ca));
+    }
+
+    // If no host has data with this cluster ID, returns the hosts without data that still have the expected member's manifest.
+    private ObservedHost[] HostsOfCluster(string id) => Survey.Hosts.Any(h => h.ClusterId == id)
+        ? [.. Survey.Hosts.Where(h => h.ClusterId == id)]
+        : [.. Survey.Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
+
+    // Returns the cluster's current members, in the order in which etcd's --initial-cluster flag lists them.
+    private async Task<IReadOnlyList<EtcdClusterMember>> AgreedMembersAsync(SurveyedCluster cluster, CancellationToken cancellationToken)
+    {
+        await FindHostsAsync(ConfiguredMembers(HostsOfCluster(cluster.Id)), entry => HostByIdentity(entry, cluster.Id), cancellationToken);
+        ObservedHost[] hosts = HostsOfCluster(cluster.Id);
+        List<EtcdClusterMember> configured = ConfiguredMembers(hosts);
+        IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =
+            await Survey.QueryRunningAsync(hosts, Survey.ListAsync, cancellationToken);
+        IReadOnlyList<EtcdClusterMember>? listed = answers.Values
+            .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
+            .MaxBy(g => g.Count())?.First();
+        if (listed is null)
+        {
+            Warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
+            return configured;
+        }
+
+        int common = listed.Count(entry => configured.Any(known => known.PeerUrls[0] == entry.PeerUrls[0]));
+        ClusterHistory history = new ClusterHistory(new(cluster.Uid)).With("a host", hosts.SelectMany(host => host.Records));
+        if (common < Math.Max(listed.Count, configured.Count) && history.IsMemberListOutdated(
+            cluster.Id, await Survey.QueryRunningAsync(hosts, Survey.ReadUidAsync, cancellationToken), listed.Count, common))
+        {
+            Warnings.Add("The cluster has lost data, so the member list was read from files on the hosts. Run Get-EtcdCluster.");
+            return configured;
+        }
+
+        // A member that has never started has no name in etcd's member list, but the topology may have one for its address.
+        EtcdClusterMember[] named = Named(
+            [.. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = Given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" })]);
+        return [.. named.OrderBy(e => configured.TakeWhile(c => c.Name != e.Name).Count())];
+    }
+
+    // The main source is initial-cluster in kubeadmcfg.yaml, which EtcdHa keeps up to date on every host. A manifest supplies only its own
+    // member's name and peer URL, because its list of other members may be outdated.
+    private List<EtcdClusterMember> ConfiguredMembers(ObservedHost[] witnesses)
+    {
+        string stale = Given.InitialCluster();
+        string cluster = MostCommon(witnesses.Select(h => h.Config?.ExtraArgs.LastOrDefault(a => a.Name == "initial-cluster")?.Value)
+            .OrderBy(text => text == stale)) ?? stale;
+        List<EtcdClusterMember> entries = [.. EntriesOf(cluster)];
+        foreach (ObservedHost host in witnesses.Where(h => h is { Name: not null, PeerUrl: not null }))
+        {
+            int index = entries.FindIndex(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
+            entries.RemoveAll(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
+            entries.Insert(index < 0 ? entries.Count : index, Entry(host.Name!, host.PeerUrl!));
+        }
+
+        return entries;
+    }
+
+    private async Task<SurveyedCluster[]> ClustersAsync(string? knownUid, CancellationToken cancellationToken)
+    {
+        IGrouping<string, ObservedHost>[] groups = [.. Survey.Hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!)];
+        EtcdTopology expected = Given with { ClusterUid = SourceCluster ?? knownUid };
+        return await Task.WhenAll(groups.Select(async group =>
+        {
+            // The quorum matters only if the hosts have the data of different clusters.
+            var health = Survey.QueryRunningAsync(groups.Length > 1 ? group : [], Survey.CheckAsync, cancellationToken);
+            string?[] keys = await KeysAsync(group.Key, [.. group], [.. group], cancellationToken);
+            string uid = ClusterIdentity.ChooseUid(
+                expected, group.Key, Sha256Of(MostCommon(group.Select(h => h.Ca))), [.. group.SelectMany(h => h.Records)], keys);
+
+            // A UID that was only derived, or taken from the topology, says nothing about whose cluster this is.
+            bool isOnHosts = keys.Contains(uid) || group.Any(h => h.Identity.Uid == uid);
+            return new SurveyedCluster(group.Key, isOnHosts ? uid : null, [.. group], (await health).Values.Any(r => r.HasQuorum == true));
+        }));
+    }
+
+    // Follows a rename of the member that has the CA key. Returns "none" if that member was removed.
+    private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
+    {
+        EtcdTopology decided = TopologyStore.WithCaKeyHost(Given, staged);
+        if (decided.Members.FirstOrDefault(decided.HoldsCaKey) is not { } holder)
+        {
+            return decided.CaKeyHost;
+        }
+
+        EtcdMember? current = members.FirstOrDefault(m => m.Name == holder.Name)
+            ?? members.FirstOrDefault(m => m.Address == holder.Address && Given.Members.All(old => old.Name != m.Name));
+        return current?.Name ?? EtcdTopology.NoCaKeyHost;
+    }
+
+    private EtcdClusterException NotFound()
+        => new(EtcdError.RefreshClusterNotFound, Given, string.Join("; ", Given.Members.Select(m => $"{m}: {Describe(m)}")))
+        {
+            Subject = Given,
+        };
+
+    private string Describe(EtcdMember member) => Survey.HostAt(member.Address) switch
+    {
+        null => (Survey.FailureAt(member.Address)?.Message ?? "the host could not be reached").TrimEnd('.'),
+        { ClusterId: { } id } host => $"host {member.Address} has the data of member {host.Name ?? host.MemberId} from cluster "
+            + (Array.Find(_clusters, cluster => cluster.Id == id)?.Name ?? id),
+        _ => $"{member.Address} has no etcd data",
+    };
+
+    // The member keeps its settings from the outdated topology, where it is found by name, or by address if it was renamed.
+    private EtcdMember Member(FoundMember found, IReadOnlyList<EtcdClusterMember> entries)
+    {
+        (EtcdClusterMember entry, EtcdMember via, ObservedHost? host) = found;
+        MemberUrl url = UrlOf(entry);
+        EtcdMember? old = Given.Members.FirstOrDefault(m => m.Name == entry.Name)
+            ?? Given.Members.FirstOrDefault(m => IsAt(m, entry) && entries.All(e => e.Name != m.Name));
+        string? known = url.IsAddress ? url.Host : ListenAddressOf(host) ?? old?.Address;
+        string address = known ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, url);
+        EtcdMember member = (old ?? new(entry.Name, address)) with
+        {
+            Name = entry.Name,
+            Address = address,
+            DnsName = url.IsAddress ? null : url.Host,
+            SshTarget = via.SshTarget,
+        };
+        return member.EffectivePeerPort(Given) == url.Port ? member : member with { PeerPort = url.Port };
+    }
+
+    private static string? ListenAddressOf(ObservedHost? host)
+        => MemberUrl.Parse(host?.Settings["listen-peer-urls"] ?? "") is { Host: not ("0.0.0.0" or "::") } listener ? listener.Host : null;
+
+    // A refresh overwrites the staging folder, so files without a UID must share most of their members.
+    private static bool IsSameCluster(EtcdTopology one, EtcdTopology other)
+    {
+        if (!TopologyStore.IsSameCluster(one, other))
+        {
+            return false;
+        }
+
+        bool hasSameId = one.ClusterId is not null && one.ClusterId == other.ClusterId;
+        int sharedMembers = one.Members.Count(m => other.Members.Any(o => (o.Name, o.Address) == (m.Name, m.Address)));
+        return hasSameId || ClusterIdentity.Of(one).Owns(ClusterIdentity.Of(other)) == Ownership.Ours
+            || sharedMembers > one.Members.Count / 2;
+    }
+
+    private static string? MostCommon(IEnumerable<string?> values) => values.OfType<string>().GroupBy(v => v).MaxBy(g => g.Count())?.Key;
+}
