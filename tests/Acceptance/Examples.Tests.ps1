@@ -59,7 +59,7 @@ Describe 'Examples' -Tag Examples {
             New-LabTopology -Name prod | Export-EtcdTopology ./etcd.yaml
             Copy-Item ./etcd.yaml ./made.yaml
             (New-LabTopology).Members | Select-Object Name, Address | Export-Csv ./hosts.csv
-            $null = Install-EtcdCluster ./etcd.yaml -SkipHostCheck -ErrorAction Stop
+            $null = Install-EtcdCluster ./etcd.yaml -SkipPreflight -ErrorAction Stop
             $pki = './etcd-staging/infra0/pki/etcd'
             Copy-Item "$pki/ca.crt", './etcd-staging/pki/etcd/ca.key' .
             Copy-Item "$pki/healthcheck-client.crt" ./client.crt

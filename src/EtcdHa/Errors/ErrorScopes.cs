@@ -31,6 +31,16 @@ internal static class ErrorScopes
         }
     }
 
+    /// <summary>Ends the command if a parameter was specified. Call it before the first input, which may bind the parameter too.</summary>
+    /// <param name="situation">When the parameter has no effect, such as "without -Path".</param>
+    public static void RefuseParameter(this PSCmdlet cmdlet, string name, string situation)
+    {
+        if (cmdlet.MyInvocation.BoundParameters.ContainsKey(name))
+        {
+            cmdlet.Terminate(ErrorRecords.From(new EtcdTopologyException(EtcdError.ParameterHasNoEffect, name, situation), name));
+        }
+    }
+
     /// <summary>Ends the command if the file that was given as its topology is invalid.</summary>
     public static void RequireValid(this Cmdlet cmdlet, EtcdTopology? topology)
         => cmdlet.Require(null, () => TopologyTransformationAttribute.RequireValid(topology));

@@ -23,7 +23,7 @@ internal static class NewCluster
             () => BuildAsync(bench.Warm, cluster, Install),
             () => BuildAsync(bench.Warm, cluster, Steps),
             () => ColdAsync(bench, cluster, memory),
-            () => BuildAsync(bench.Warm, cluster, Install + " -SkipHostCheck"));
+            () => BuildAsync(bench.Warm, cluster, Install + " -SkipPreflight"));
         yield return new("Install-EtcdCluster, warm, 3 members", took[2], "baseline", took[0])
         {
             Target = 1.9,
@@ -31,7 +31,7 @@ internal static class NewCluster
             Label = "New cluster",
         };
         yield return new("Install-EtcdCluster, warm, 3 members", took[2], "kubeadm guide", took[1]) { Target = WithKubeadm(0.6) };
-        yield return new("the same with -SkipHostCheck, as the guide has no preflight checks", took[5], "kubeadm guide", took[1]);
+        yield return new("the same with -SkipPreflight, as the guide has no preflight checks", took[5], "kubeadm guide", took[1]);
         yield return new("README's pipeline of single steps, warm", took[3], "baseline", took[0]) { Target = 1.5 };
         yield return new("README's pipeline of single steps, warm", took[3], "kubeadm guide", took[1]) { Target = WithKubeadm(1) };
         yield return new("Install-EtcdCluster in a new pwsh, 3 members", took[4], "kubeadm guide", took[1]);

@@ -76,7 +76,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
     [Parameter, ValidateNotNullOrEmpty]
     public string KeyFile { get; set; } = ExternalConfigWriter.DefaultKeyFile;
 
-    /// <summary>Overwrites the output file if it already exists with different content.</summary>
+    /// <summary>Overwrites the output file if it already exists with different content. Requires -Path.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 
@@ -84,6 +84,10 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
     protected override void ProcessRecord()
     {
         this.RequireValid(Topology);
+        if (Path is null)
+        {
+            this.RefuseParameter(nameof(Force), "without -Path");
+        }
 
         // The previous cmdlet may send one object per member. Write the configuration only once per cluster.
         if (_seen.Exists(t => TopologyStore.AreEqual(t, Topology)))

@@ -55,7 +55,7 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
 
     /// <summary>Skips the preflight checks of Test-EtcdHost.</summary>
     [Parameter]
-    public SwitchParameter SkipHostCheck { get; set; }
+    public SwitchParameter SkipPreflight { get; set; }
 
     /// <summary>
     /// Changes each member's initial-cluster-state flag from 'new' to 'existing', and restarts one member at a time. With 'new', members
@@ -88,7 +88,7 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
         var settings = new EtcdPlanSettings { StaleData = StaleData, DisableBootstrap = DisableBootstrap };
         return new InstallProcedure(context, new PlanRequest(context.Topology, members, context.StagingPath, settings))
         {
-            ChecksHosts = !SkipHostCheck,
+            ChecksHosts = !SkipPreflight,
             EndsBootstrap = true,
         };
     }

@@ -119,6 +119,11 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
 
     private protected override void Begin()
     {
+        if (SkipHostCheck)
+        {
+            this.RefuseParameter(nameof(ThrottleLimit), "with -SkipHostCheck, because no host is inspected");
+        }
+
         if (Detailed && !MyInvocation.BoundParameters.ContainsKey(nameof(Timeout)))
         {
             Timeout = TimeSpan.FromSeconds(60);

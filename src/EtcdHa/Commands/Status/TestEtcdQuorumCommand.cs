@@ -1,5 +1,6 @@
 using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
@@ -10,7 +11,7 @@ namespace EtcdHa.Commands;
 /// <para>Use -Action to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means
 /// that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</para>
 /// <para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each
-/// member separately. With -Action Add, you do not need to specify -Member.</para>
+/// member separately. -Action Add does not accept -Member.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
@@ -33,7 +34,7 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     /// <summary>
     /// The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the
-    /// addition of one new member, so its result does not depend on -Member.
+    /// addition of one new member.
     /// </summary>
     [Parameter]
     public EtcdQuorumAction Action { get; set; }
@@ -47,6 +48,14 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     private protected override string Activity => "Inspecting the cluster";
     private protected override StagingUse Staging => StagingUse.IfPresent;
+
+    private protected override void Begin()
+    {
+        if (Action == EtcdQuorumAction.Add)
+        {
+            this.RefuseParameter(nameof(Member), "with -Action Add, because the new member is not in the topology yet");
+        }
+    }
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -40,6 +40,13 @@ public sealed class BadInputTests : CommandTest
         Expect($"{members} | New-EtcdTopology {arguments}", errorId, "NewEtcdTopology", named);
 
     [Theory]
+    [InlineData("New-EtcdExternalConfig -Force", "NewEtcdExternalConfig", "-Force")]
+    [InlineData("Get-EtcdCluster -SkipHostCheck -ThrottleLimit 1", "GetEtcdCluster", "-ThrottleLimit")]
+    [InlineData("Test-EtcdQuorum -Action Add -Member infra0", "TestEtcdQuorum", "-Member")]
+    public void A_parameter_that_would_have_no_effect_is_refused(string command, string cmdlet, string named) =>
+        Expect($"New-EtcdTopology infra0=192.0.2.1 -WarningAction Ignore | {command}", "ParameterHasNoEffect", cmdlet, named);
+
+    [Theory]
     [InlineData("Install-EtcdKubeletService")]
     [InlineData("Copy-EtcdMemberFiles")]
     [InlineData("Install-EtcdStaticPod")]

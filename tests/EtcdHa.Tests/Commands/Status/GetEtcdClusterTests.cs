@@ -25,7 +25,7 @@ public sealed class GetEtcdClusterTests : CommandTest
         ["c3", "c2", "c1"],
         All<string>("""
             3..1 | ForEach-Object { New-EtcdTopology "a=192.0.2.$_" -Name "c$_" -WarningAction Ignore } |
-                Get-EtcdCluster -SkipHostCheck -ClusterThrottleLimit 2 -ThrottleLimit 1 | ForEach-Object Cluster
+                Get-EtcdCluster -SkipHostCheck -ClusterThrottleLimit 2 | ForEach-Object Cluster
             """));
 
     [Fact]

@@ -106,7 +106,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
         folder.RequireNoDrift();
         Assert.True(folder.Succeed("T | Get-EtcdPlan").As<EtcdPlan>().Single().IsEmpty);
 
-        folder.Succeed("T | Install-EtcdCluster -DisableBootstrap -SkipHostCheck");
+        folder.Succeed("T | Install-EtcdCluster -DisableBootstrap -SkipPreflight");
         Assert.All(Hosts, host => Assert.Equal("existing", StateOf(host)));
         folder.RequireNoDrift();
     }

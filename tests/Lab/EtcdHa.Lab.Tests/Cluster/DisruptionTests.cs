@@ -14,14 +14,14 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
         Faults.Unplugged,
         Cluster.Topology.WithShortConnectTimeout(Hosts[2]),
         "$changed | Install-EtcdStaticPod -SkipFileCheck -HealthTimeout 2",
-        "$changed | Install-EtcdCluster -SkipHostCheck -Confirm:$false -HealthTimeout 2",
+        "$changed | Install-EtcdCluster -SkipPreflight -Confirm:$false -HealthTimeout 2",
         "$same | Restart-EtcdMember -Confirm:$false -HealthTimeout 2");
 
     [LabFact]
     public Task With_the_etcd_ports_of_one_member_blocked_no_command_stops_a_second_member() => RequireOthersUntouchedAsync(
         Faults.WithoutEtcdPorts,
         Cluster.Topology,
-        "$changed | Install-EtcdCluster -SkipHostCheck -Confirm:$false -HealthTimeout 2",
+        "$changed | Install-EtcdCluster -SkipPreflight -Confirm:$false -HealthTimeout 2",
         "$otherKubelet | Install-EtcdKubeletService -HealthTimeout 2",
         "$same | Uninstall-EtcdMember -Member infra0 -Confirm:$false -StopTimeout 2");
 
@@ -86,7 +86,7 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
         RequireHealthy();
 
         // Finish what was started on the lost member, and return to the original topology.
-        Run("$topology | Install-EtcdCluster -SkipHostCheck -Confirm:$false", ScriptTimeout).RequireNoErrors();
+        Run("$topology | Install-EtcdCluster -SkipPreflight -Confirm:$false", ScriptTimeout).RequireNoErrors();
     }
 
     private static string Etcd(LabHost host) => host.Root("pgrep -x etcd");

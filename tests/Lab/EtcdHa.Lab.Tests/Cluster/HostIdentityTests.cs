@@ -77,7 +77,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
         using OperatorFolder folder = OperatorFolder.Build(clusters.Reset());
         Hosts[0].Ctl("ctl put kept always");
         LoseHost(Hosts[1]);
-        string refusal = folder.ErrorOf("T | Install-EtcdCluster -SkipHostCheck -HealthTimeout 5");
+        string refusal = folder.ErrorOf("T | Install-EtcdCluster -SkipPreflight -HealthTimeout 5");
         folder.Succeed("T | Repair-EtcdMember -Member infra1 -SkipSnapshot");
         LoseSystemDisk([.. Hosts.Take(3)]);
 

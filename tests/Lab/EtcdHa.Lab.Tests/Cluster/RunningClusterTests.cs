@@ -72,7 +72,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         {
             Session.Set("changed", changed);
             foreach (string command in
-                (string[])["Get-EtcdPlan", "Install-EtcdStaticPod -SkipFileCheck", "Install-EtcdCluster -SkipHostCheck -Confirm:$false"])
+                (string[])["Get-EtcdPlan", "Install-EtcdStaticPod -SkipFileCheck", "Install-EtcdCluster -SkipPreflight -Confirm:$false"])
             {
                 ScriptResult refused = Run($"$changed | {command} -StagingPath $staging");
                 Assert.Contains(refused.Errors, e => e.FullyQualifiedErrorId.StartsWith(refusal, StringComparison.Ordinal));

@@ -13,7 +13,7 @@ public sealed class FleetTests(OwnClusters clusters)
         string root = clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using OperatorFolder first = Create(0), second = Create(1), third = Create(2);
-        string install = $"'{first.TopologyFile}', '{second.TopologyFile}', '{third.TopologyFile}' | Install-EtcdCluster -SkipHostCheck";
+        string install = $"'{first.TopologyFile}', '{second.TopologyFile}', '{third.TopologyFile}' | Install-EtcdCluster -SkipPreflight";
 
         // The first host has the data of an unknown member, so its installation is refused.
         hosts[0].Root("mkdir -p /var/lib/etcd/member/snap /var/lib/etcd/member/wal && echo unknown > /var/lib/etcd/member/snap/db");

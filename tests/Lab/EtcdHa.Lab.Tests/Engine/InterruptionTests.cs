@@ -42,7 +42,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         Build();
         File.AppendAllText(Folder.TopologyFile, "extraArgs:\n  max-snapshots: \"4\"\n");
 
-        await InterruptAsync("Install-EtcdCluster -SkipHostCheck", [0, 1, 2], minHealthy: 2);
+        await InterruptAsync("Install-EtcdCluster -SkipPreflight", [0, 1, 2], minHealthy: 2);
 
         Assert.All(_hosts.Take(3), host => Assert.Contains("--max-snapshots=4", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
     }

@@ -8,7 +8,7 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class KilledRunTests(OwnClusters clusters)
 {
-    private const string Install = "T | Install-EtcdCluster -SkipHostCheck";
+    private const string Install = "T | Install-EtcdCluster -SkipPreflight";
 
     [LabFact]
     public void Fault23_The_lock_of_a_killed_run_names_its_owner_and_another_workstation_resumes_after_unlocking()

@@ -113,12 +113,12 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
             $plan = $topology | Get-EtcdPlan -StagingPath $staging @with
             $plan; $plan.Step
             $run = $topology |
-                Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false -KubeletTimeout 120 -HealthTimeout 240 @with
+                Install-EtcdCluster -StagingPath $staging -SkipPreflight -Confirm:$false -KubeletTimeout 120 -HealthTimeout 240 @with
             $run; $run.Phases; $run.Details
             $detailed = $run | Get-EtcdCluster -Detailed -StagingPath $staging @with
             $detailed
             'Html', 'Json' | ForEach-Object { $detailed | Export-EtcdStatus -Format $_ -Path "$work/report.$($_.ToLower())" -PassThru }
-            $topology | Install-EtcdCluster -StagingPath $staging -SkipHostCheck -Confirm:$false @with
+            $topology | Install-EtcdCluster -StagingPath $staging -SkipPreflight -Confirm:$false @with
             $byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $login -SudoPassword $sudo @say
             $topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget "operator@$($hosts[2].Address)" `
                 -CertificatesDirectory /etc/control-plane @with

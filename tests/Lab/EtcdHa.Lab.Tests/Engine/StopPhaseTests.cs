@@ -77,7 +77,7 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         using IDisposable damaged = Damage();
         using IDisposable slow = Slow("sync", "*.etcdha.*", 669);
 
-        Stop("$topology | Install-EtcdCluster -SkipHostCheck -Confirm:$false -StagingPath $staging", () => Wait("sleep 669"));
+        Stop("$topology | Install-EtcdCluster -SkipPreflight -Confirm:$false -StagingPath $staging", () => Wait("sleep 669"));
 
         RequireGone("^sleep 669");
         RequireUnlocked();

@@ -51,7 +51,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         IReadOnlyList<LabHost> hosts = Begin();
         Assert.Equal(
             EtcdRunOutcome.Completed,
-            One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -SkipHostCheck").Outcome);
+            One<EtcdOperation>("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -SkipPreflight").Outcome);
         EtcdTopology changed = One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Topology with
         {
             ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")],

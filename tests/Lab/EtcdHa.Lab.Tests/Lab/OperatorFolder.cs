@@ -41,7 +41,7 @@ internal sealed class OperatorFolder : IDisposable
         string keyAlgorithm = "ECDSA-P256")
     {
         OperatorFolder folder = Create(path, members, imageTag, kubernetesVersion, keyAlgorithm);
-        folder.Succeed("T | Install-EtcdCluster -SkipHostCheck");
+        folder.Succeed("T | Install-EtcdCluster -SkipPreflight");
         return folder;
     }
 

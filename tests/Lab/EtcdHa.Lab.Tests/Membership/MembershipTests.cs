@@ -256,7 +256,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         Assert.Equal("QuorumAtRisk", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeout 2"));
         Assert.Equal("LocalStateStale", Refusal(session, "Install-EtcdStaticPod -Member infra1 -SkipFileCheck -HealthTimeout 2"));
-        Assert.NotEmpty(Refusal(session, "Install-EtcdCluster -Member infra1 -SkipHostCheck -HealthTimeout 2"));
+        Assert.NotEmpty(Refusal(session, "Install-EtcdCluster -Member infra1 -SkipPreflight -HealthTimeout 2"));
 
         Assert.Equal(before, known.Select(h => h.Processes()));
         Assert.True(observer.Seen() is { FailedWrites: 0, MinProcesses: 5 }, observer.Seen().ToString());

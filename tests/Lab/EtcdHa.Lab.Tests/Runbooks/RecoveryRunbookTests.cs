@@ -101,7 +101,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
         Succeed($"""
             New-EtcdTopology infra0={Members[0].Address} -Name prod -SshUser ubuntu -KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 `
                 -ImageTag 3.5.30-0 | Export-EtcdTopology ./etcd.yaml
-            Install-EtcdCluster ./etcd.yaml -SkipHostCheck -Confirm:$false
+            Install-EtcdCluster ./etcd.yaml -SkipPreflight -Confirm:$false
             """);
         Members[0].Ctl("ctl put kept original");
         Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");

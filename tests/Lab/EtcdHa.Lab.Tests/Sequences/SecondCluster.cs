@@ -12,7 +12,7 @@ internal sealed class SecondCluster
     {
         using var folder = OperatorFolder.Create(path, $"{host.Name}={host.Address}");
         File.AppendAllText(folder.TopologyFile, "name: prod\n");
-        folder.Succeed($"T | Install-EtcdCluster -SkipHostCheck; T | Backup-EtcdCluster '{backups}'");
+        folder.Succeed($"T | Install-EtcdCluster -SkipPreflight; T | Backup-EtcdCluster '{backups}'");
         Host = host;
         _state = State();
     }

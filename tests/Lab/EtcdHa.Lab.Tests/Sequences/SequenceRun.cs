@@ -71,7 +71,7 @@ internal sealed partial class SequenceRun : IDisposable
         }
         else
         {
-            _workstation.Folder.Succeed(_script.FollowsGuide ? OperatorFolder.GuideSteps : "T | Install-EtcdCluster -SkipHostCheck");
+            _workstation.Folder.Succeed(_script.FollowsGuide ? OperatorFolder.GuideSteps : "T | Install-EtcdCluster -SkipPreflight");
         }
 
         _workstation.SaveVersion();

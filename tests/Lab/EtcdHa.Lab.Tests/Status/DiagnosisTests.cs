@@ -83,7 +83,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
         using var folder = OperatorFolder.Create(clusters.Reset());
         folder.Succeed("""
             $t = T; $t.ExtraArgs = [EtcdHa.EtcdNameValue[]] @('experimental-initial-corrupt-check=false')
-            $t | Export-EtcdTopology ./etcd.yaml -Force; T | Install-EtcdCluster -SkipHostCheck
+            $t | Export-EtcdTopology ./etcd.yaml -Force; T | Install-EtcdCluster -SkipPreflight
             """);
         RunEtcdctl(folder, "put fault value-right");
         folder.Succeed("T | Stop-EtcdMember -Member infra1");

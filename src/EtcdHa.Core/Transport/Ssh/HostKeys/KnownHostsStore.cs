@@ -74,7 +74,7 @@ internal static class KnownHostsStore
     {
         try
         {
-            // OpenSSH cannot read UTF-16 either. Without this error, the user would be told to add a key that is already in the file.
+            // OpenSSH cannot read UTF-16 either. Without this check, the error would advise adding a key that is already in the file.
             string text = ReadFile(path);
             if (text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..])
             {
