@@ -9976,7 +9976,7 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SkipHostCheck</maml:name>
+          <maml:name>SkipPreflight</maml:name>
           <maml:description>
             <maml:para>Skips the preflight checks of Test-EtcdHost.</maml:para>
           </maml:description>
@@ -10178,7 +10178,7 @@
         <dev:defaultValue>2m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SkipHostCheck</maml:name>
+        <maml:name>SkipPreflight</maml:name>
         <maml:description>
           <maml:para>Skips the preflight checks of Test-EtcdHost.</maml:para>
         </maml:description>
@@ -13634,7 +13634,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet generates a kubeadm configuration document that contains the client URL of every member. The document also contains the paths of three files on the control plane host: the etcd CA certificate, the API server's client certificate, and that certificate's key. Add controlPlaneEndpoint and your other control plane settings to the document.</maml:para>
-      <maml:para>kubeadm refuses an external etcd that is older than a minimum version. That minimum can differ between kubeadm patch releases. If the topology's etcd version is too old, the cmdlet writes a warning. The warning shows the Update-EtcdCluster command that you can run to upgrade etcd.</maml:para>
+      <maml:para>kubeadm refuses an external etcd that is older than a minimum version. That minimum can differ between kubeadm patch releases. If the topology's etcd version is too old, the cmdlet writes a warning. The warning names a version that kubeadm accepts.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -13727,7 +13727,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
-            <maml:para>Overwrites the output file if it already exists with different content.</maml:para>
+            <maml:para>Overwrites the output file if it already exists with different content. Requires -Path.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13847,7 +13847,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
-            <maml:para>Overwrites the output file if it already exists with different content.</maml:para>
+            <maml:para>Overwrites the output file if it already exists with different content. Requires -Path.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13967,7 +13967,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Overwrites the output file if it already exists with different content.</maml:para>
+          <maml:para>Overwrites the output file if it already exists with different content. Requires -Path.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27134,7 +27134,7 @@
     <maml:description>
       <maml:para>Every cmdlet that stops or restarts a member runs this same check first. Test-EtcdQuorum only runs the check and changes nothing. Members that could not be queried do not count toward the quorum.</maml:para>
       <maml:para>Use -Action to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</maml:para>
-      <maml:para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each member separately. With -Action Add, you do not need to specify -Member.</maml:para>
+      <maml:para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each member separately. -Action Add does not accept -Member.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -27155,7 +27155,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Action</maml:name>
           <maml:description>
-            <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member, so its result does not depend on -Member.</maml:para>
+            <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Restart</command:parameterValue>
@@ -27285,7 +27285,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Action</maml:name>
           <maml:description>
-            <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member, so its result does not depend on -Member.</maml:para>
+            <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Restart</command:parameterValue>
@@ -27416,7 +27416,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Action</maml:name>
         <maml:description>
-          <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member, so its result does not depend on -Member.</maml:para>
+          <maml:para>The action to check: Restart (the default), Stop, Add, Remove, Promote (make a learner a voter) or Defragment. Add checks the addition of one new member.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdQuorumAction</command:parameterValue>
         <dev:type>
