@@ -80,6 +80,7 @@ internal sealed class Advice(ClusterFacts facts)
     {
         if (proposal is { Helps: true, Request: { } other } && !ManagerRule.Allows(facts.Topology, other))
         {
+            // An operator who asks for a membership change gets the tool's commands. Advice also needs the change to be possible now.
             EtcdHaException? danger = SafetyRules.OfOtherTool(facts, other) ?? (other as MembershipRequest)?.OwnRefusal(facts);
             return danger?.Id switch
             {

@@ -208,14 +208,15 @@ internal static class MemberFindings
         }
 
         // Only the other tool can set up a new host or replace a host's CA, and kubeadm refuses to while the cluster has a dead member.
-        bool hasOtherCa = advice.OwnRefusal(repair) is { Id: EtcdError.HostCaMismatch };
+        EtcdError? refusal = advice.OwnRefusal(repair)?.Id;
+        bool hasOtherCa = refusal == EtcdError.HostCaMismatch;
         if ((address is not null || hasOtherCa || !facts.CanChange(member)) && facts.Topology.ManagedBy != EtcdManager.EtcdHa)
         {
             Proposal remove = advice.Commands.Remove(member);
             return [remove with { Description = $"Remove {member} from the cluster, so that a new host can join." }];
         }
 
-        if (advice.OwnRefusal(repair) is { Id: EtcdError.NodeKubeletStopped })
+        if (refusal == EtcdError.NodeKubeletStopped)
         {
             return [Proposals.StartKubeletWithoutEtcd(member)];
         }

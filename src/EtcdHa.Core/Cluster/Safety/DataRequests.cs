@@ -20,9 +20,12 @@ internal sealed record RestoreDataRequest(IReadOnlyList<EtcdMember> Targets) : C
 
     public override ChangeScope Scope => ChangesHosts ? ChangeScope.Installation : ChangeScope.Pod;
 
+    public EtcdMember[] RestoredMembers(EtcdTopology topology)
+        => [.. topology.Members.Where(m => OnlyMember is null || m.Name == OnlyMember)];
+
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
-        EtcdMember[] restored = [.. facts.Topology.Members.Where(m => m.Name == (OnlyMember ?? m.Name))];
+        EtcdMember[] restored = RestoredMembers(facts.Topology);
         return facts.HostRefusal(restored, NextStartRule.WithNewManifest) ?? NodeRefusal(facts, restored.Where(IsTarget));
     }
 

@@ -125,7 +125,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     // The new token keeps a member that misses the restore from joining the restored cluster.
     private string Restore(RestoreDataRequest request)
     {
-        EtcdTopology restored = Topology with { Members = [.. Topology.Members.Where(m => m.Name == (request.OnlyMember ?? m.Name))] };
+        EtcdTopology restored = Topology with { Members = request.RestoredMembers(Topology) };
         EtcdMember[] members = [.. restored.Members.Where(request.IsTarget)];
         string source = request.Survivor is { } survivor
             ? $"member/snap/db from the data directory of {survivor}"

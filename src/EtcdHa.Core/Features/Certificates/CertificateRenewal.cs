@@ -122,7 +122,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             context.Log.Warning($"{member}: the new certificates were installed but not verified, because etcd is not running.");
 
             // The old certificates may have put etcd into CrashLoopBackOff, which would delay its start.
-            await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
+            await new KubeletDelay(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
         }
 
         return [.. issued.Select(pair => Row(session, renewal, pair.Key, pair.Value, shown.GetValueOrDefault(pair.Key)))];

@@ -156,7 +156,7 @@ internal sealed record InstallCheck
         EtcdTopology topology = context.Topology;
         bool mayChange = !context.Settings.IsDryRun;
         TimeSpan timeout = CatchUpTimeout > context.Settings.HealthTimeout ? CatchUpTimeout.Value : context.Settings.HealthTimeout;
-        var backOff = new CrashBackOff(topology, context.Hosts, context.Run.Log, context.Clock);
+        var backOff = new KubeletDelay(topology, context.Hosts, context.Run.Log, context.Clock);
         var watch = new StartWatch(topology, context.Hosts, context.Clock);
         context.Events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(

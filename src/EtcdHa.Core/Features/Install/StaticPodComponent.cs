@@ -61,7 +61,7 @@ internal sealed class StaticPodComponent : HostComponent
         if (pod.Status == EtcdChange.Unchanged)
         {
             // An earlier cmdlet in the pipeline may have just repaired the file on which etcd was crashing.
-            await CrashBackOff.TryClearAsync(session, target.Topology, target.Member, tools.Log, cancellationToken);
+            await KubeletDelay.TryClearAsync(session, target.Topology, target.Member, tools.Log, cancellationToken);
         }
 
         return pod;

@@ -38,7 +38,9 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         Task<IReadOnlyDictionary<string, InspectedHost>> hosts = ObserveHostsAsync(cancellationToken);
         await Task.WhenAll(opening, hosts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RestoreSource source = await opening;
-        EtcdTopology desired = topology.Without([.. topology.Members.Where(m => m.Name != (request.OnlyMember ?? m.Name))]);
+        EtcdTopology desired = request.OnlyMember is { } only
+            ? topology.Without([.. topology.Members.Where(m => m.Name != only)])
+            : topology;
         string token = InitialClusterToken.New(RandomNumberGenerator.GetBytes);
         var origin = new RestoreOrigin(context, request, source);
         var state = new RestoreState(Bootstrapped(desired, token, origin.Uid), source, ca, await hosts)

@@ -9,7 +9,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Tests.Cluster.Quorum;
 
 [Integration]
-public sealed class CrashBackOffTests
+public sealed class KubeletDelayTests
 {
     private const string Current =
         """E1226 00:10:11.123456 812 pod_workers.go:1324] "Error syncing pod, skipping" """
@@ -44,7 +44,7 @@ public sealed class CrashBackOffTests
             cluster.StartEtcd(cluster.Member.Name);
         }
 
-        await new CrashBackOff(cluster.Topology, hosts, OperationLog.Silent, TimeProvider.System)
+        await new KubeletDelay(cluster.Topology, hosts, OperationLog.Silent, TimeProvider.System)
             .ClearAsync(cluster.Member, TestContext.Current.CancellationToken);
 
         Assert.Equal(isRestarted ? [$"restart -- {MemberSteps.KubeletUnit}"] : [], cluster.Host.SystemctlCalls);
@@ -62,7 +62,7 @@ public sealed class CrashBackOffTests
         cluster.Host.Write(MemberSteps.ManifestPath, EtcdManifest.Write(cluster.Topology, cluster.Member));
         List<string> warnings = [];
 
-        await new CrashBackOff(cluster.Topology, hosts, new OperationLog(_ => { }, warnings.Add), TimeProvider.System)
+        await new KubeletDelay(cluster.Topology, hosts, new OperationLog(_ => { }, warnings.Add), TimeProvider.System)
             .ClearAsync(cluster.Member, TestContext.Current.CancellationToken);
 
         Assert.StartsWith(cluster.Member.Name, Assert.Single(warnings), StringComparison.Ordinal);

@@ -6,11 +6,11 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Ends the kubelet's CrashLoopBackOff delay by restarting the kubelet, which stops no container. The delay lasts up to five minutes, even
-/// after the cause is fixed, and a deliberate restart of etcd also counts as a crash. The kubelet tracks crashes by pod UID, which changes
-/// only with the manifest.
+/// Restarts a kubelet that delays the start of etcd, which stops no container. The usual delay is CrashLoopBackOff. It lasts up to five
+/// minutes, even after the cause is fixed, and a deliberate restart of etcd also counts as a crash. The kubelet tracks crashes by pod UID,
+/// which changes only with the manifest. On a Kubernetes node, the kubelet may also be waiting for its API server.
 /// </summary>
-internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
+internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
     // Searches the last 330 s of the log, because a back-off lasts at most 300 s. Old kubelets write "Back-off" with a capital B.
     private const string Script = $$"""
