@@ -20,16 +20,23 @@ internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision
     public const long MinimumBump = 100_000_000;
 
     private const string Reset = "reset";
+    private const string NodeKubeconfig = "/etc/kubernetes/kubelet.conf";
+    private const string NodeCa = "/etc/kubernetes/pki/etcd/ca.crt";
+    private const string RecordedCa = Folder + "/.ca.crt";
 
     /// <summary>
-    /// On a Kubernetes node, a record from before the CA is ignored. kubeadm reset leaves the records, and the next kubeadm init on the
-    /// same address has the same cluster ID.
+    /// On a Kubernetes node, a record is ignored if the CA has been replaced since. kubeadm reset leaves the records, and the next kubeadm
+    /// init on the same address has the same cluster ID.
     /// </summary>
     public static HostQuery<IReadOnlyList<ClusterRecord>> Query { get; } = new(
         $$"""
+        has_recorded_ca() {
+            [ -s {{RecordedCa}} ] || return 1
+            case $(tr -d '\r\n' < {{NodeCa}}) in *"$(tr -d '\r\n' < {{RecordedCa}})"*) ;; *) return 1 ;; esac
+        }
         for file in {{Folder}}/*; do
             # shellcheck disable=SC3013
-            if [ -e /etc/kubernetes/kubelet.conf ] && [ /etc/kubernetes/pki/etcd/ca.crt -nt "$file" ]; then continue; fi
+            if [ -e {{NodeKubeconfig}} ] && [ {{NodeCa}} -nt "$file" ] && ! has_recorded_ca; then continue; fi
             if [ -f "$file" ] && read -r line < "$file"; then printf 'cluster-record|%s %s\n' "${file##*/}" "$line"; fi
         done
 
@@ -47,6 +54,7 @@ internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision
             if [ ! -f "$file" ] || ! read -r uid revision reset < "$file"; then continue; fi
             if [ "$uid" != {{Uid}} ]; then rm -f -- "$file"; elif [ "${file##*/}" = {{ClusterId}} ]; then known=$revision; fi
         done
+        if [ -e {{NodeKubeconfig}} ] && [ -f {{NodeCa}} ]; then cp {{NodeCa}} {{RecordedCa}}; fi
         if ! [ "$known" -ge {{Revision}} ] 2>/dev/null; then
             echo {{Line}} > {{Folder}}/.new
             sync {{Folder}}/.new
