@@ -41,6 +41,32 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
         Assert.Contains(backup.Path, instructions, StringComparison.Ordinal);
     }
 
+    // https://github.com/kubernetes-retired/etcdadm/issues/379
+    [LabFact]
+    public void Expired_certificates_of_a_service_are_named_and_renewed_with_the_printed_steps()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        cluster.ShareCa();
+        using IDisposable units = cluster.RunAsService();
+        Parallel.ForEach(cluster.Hosts, host => host.Root(
+            $"mkdir -p /etc/kubernetes/pki\n{Issue(host, "/etc/etcd/server.crt", 0)}{Issue(host, "/etc/etcd/peer.crt", 0)}"
+                + "systemctl restart etcd-member"));
+        using OperatorFolder folder = cluster.Import("");
+
+        EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+        Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.CertificateExpired);
+        string instructions = folder.Run("T | Update-EtcdCertificate").Errors[0].ErrorDetails.RecommendedAction;
+        string[] files = [.. instructions.Split(' ', '\n').Where(word => word.EndsWith(".crt", StringComparison.Ordinal)).Distinct()];
+        Assert.Equal(["/etc/etcd/server.crt", "/etc/etcd/peer.crt"], files);
+        Parallel.ForEach(cluster.Hosts, host => host.Root(string.Concat(files.Select(file => Issue(host, file, 30)))));
+        Follow(instructions, [.. cluster.Hosts]);
+
+        folder.Succeed("T | Import-EtcdCluster -Refresh | Test-EtcdClusterHealth -Wait -Timeout 60");
+    }
+
+    private static string Issue(LabHost host, string file, int days) => HandBuiltCluster.OpenSsl
+        + $"issue {Path.ChangeExtension(file, null)} /CN={host.Name} IP:{host.Address},IP:127.0.0.1 /run/ca {days}\n";
+
     private static string Client(LabHost host) => $"etcdctl --endpoints https://{host.Address}:2379 --cacert /etc/etcd/ca.crt "
         + "--cert /etc/etcd/peer.crt --key /etc/etcd/peer.key";
 

@@ -91,6 +91,30 @@ public sealed class StackedRunbookTests : IDisposable
         Succeed("Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh | Test-EtcdClusterHealth -Wait");
     }
 
+    // https://github.com/kubernetes/kubeadm/issues/338
+    [LabFact]
+    public void A_single_node_gets_a_new_address_with_the_printed_commands()
+    {
+        const string Address = "10.0.0.20";
+        First.KubeadmInitStacked();
+        Succeed(Import);
+
+        // kubeadm takes the interface's first address. The old address stays as the second one, because the lab logs in through it.
+        First.Root($"""
+            device=$(ip -o route show default | cut -d ' ' -f 5)
+            ip address del {First.Address}/24 dev $device
+            ip address add {Address}/24 dev $device
+            ip address add {First.Address}/24 dev $device
+            ip route replace default via 10.0.0.1
+            """);
+        string[] commands = CommandsInRefusalOf($"Set-EtcdMember ./etcd.yaml -Member infra0 -Address {Address}");
+        First.Root(string.Join('\n', commands[..^1]));
+        First.Root($"until {commands[^1]}; do sleep 1; done", timeoutSec: 180);
+
+        Succeed($"Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force; {Import}; Test-EtcdClusterHealth ./etcd.yaml -Wait");
+        Succeed($"if ((Import-EtcdTopology ./etcd.yaml).Members.Address -ne '{Address}') {{ throw 'The member has its old address.' }}");
+    }
+
     public void Dispose()
     {
         _workstation.Dispose();
