@@ -14,6 +14,9 @@ public sealed class StackedRunbookTests : IDisposable
         grep -v -e --initial-cluster manifests/etcd.yaml
         """;
 
+    private const string DamageDatabase =
+        "kill -STOP $(pgrep -x etcd); dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=9999 conv=notrunc";
+
     private const string Import = "Import-EtcdCluster ubuntu@10.0.0.6 -Name prod | Export-EtcdTopology ./etcd.yaml";
 
     private readonly LabHost[] _nodes = [.. LabEnvironment.Hosts(5)];
@@ -29,7 +32,7 @@ public sealed class StackedRunbookTests : IDisposable
         string before = First.Root(Untouched);
         using RunbookRun runbook = Open("rescue-stacked.md");
         runbook.RunUntil("a node dies");
-        LabEnvironment.Lab("cut", _nodes[2].Name);
+        using IDisposable firstDeath = Kill(_nodes[2]);
 
         runbook.RunUntil("a new node joins");
         First.Root(AdvisedCommand("delete node"));
@@ -38,15 +41,15 @@ public sealed class StackedRunbookTests : IDisposable
 
         runbook.RunUntil("two nodes die");
         First.Kubectl("create configmap later");
-        LabEnvironment.Lab("cut", _nodes[1].Name);
-        LabEnvironment.Lab("cut", _nodes[3].Name);
+        using IDisposable secondDeath = Kill(_nodes[1]);
+        using IDisposable thirdDeath = Kill(_nodes[3]);
         runbook.RunUntil("the database is damaged");
         First.Root(AdvisedCommand("delete node"));
         RequireKubernetes("kept", "later");
 
         // As after a power cut, the kubelet has not reached an API server since its start. The operator has no topology yet.
         Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
-        First.Root("kill -STOP $(pgrep -x etcd); dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=9999 conv=notrunc");
+        First.Root(DamageDatabase);
         LabEnvironment.Lab("cut", First.Name);
         LabEnvironment.Lab("on", First.Name);
         First.Root("until grep -qs panic /var/log/pods/kube-system_etcd-*/etcd/*.log; do sleep 1; done", timeoutSec: 180);
@@ -71,7 +74,8 @@ public sealed class StackedRunbookTests : IDisposable
         Succeed("Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod -Rollback -Confirm:$false");
         RequireKubernetes("kept");
 
-        nodes[1].Root("rm -rf /var/lib/etcd/member; kill -KILL $(pgrep -x etcd)");
+        // A member whose data was deleted could rejoin by itself before the repair.
+        nodes[1].Root($"{DamageDatabase}; kill -KILL $(pgrep -x etcd)");
         Succeed("Repair-EtcdMember ./etcd.yaml -Member infra1 -Confirm:$false");
         Succeed("Restart-EtcdMember ./etcd.yaml -Member infra2 -Confirm:$false");
         Assert.Equal(before, nodes.Select(node => node.Root(Untouched)));
@@ -119,6 +123,13 @@ public sealed class StackedRunbookTests : IDisposable
     {
         _workstation.Dispose();
         _lab.Dispose();
+    }
+
+    // Without the route, the error would depend on whether the workstation still has the node in its ARP cache.
+    private static IDisposable Kill(LabHost node)
+    {
+        LabEnvironment.Lab("cut", node.Name);
+        return Faults.WithoutRoute(node);
     }
 
     private static string[] ShellCommands(string text)
