@@ -54,7 +54,11 @@ internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision
             if [ ! -f "$file" ] || ! read -r uid revision reset < "$file"; then continue; fi
             if [ "$uid" != {{Uid}} ]; then rm -f -- "$file"; elif [ "${file##*/}" = {{ClusterId}} ]; then known=$revision; fi
         done
-        if [ -e {{NodeKubeconfig}} ] && [ -f {{NodeCa}} ]; then cp {{NodeCa}} {{RecordedCa}}; fi
+        if [ -e {{NodeKubeconfig}} ] && [ -f {{NodeCa}} ] && ! cmp -s {{NodeCa}} {{RecordedCa}}; then
+            cp {{NodeCa}} {{Folder}}/.new
+            sync {{Folder}}/.new
+            mv -f {{Folder}}/.new {{RecordedCa}}
+        fi
         if ! [ "$known" -ge {{Revision}} ] 2>/dev/null; then
             echo {{Line}} > {{Folder}}/.new
             sync {{Folder}}/.new
