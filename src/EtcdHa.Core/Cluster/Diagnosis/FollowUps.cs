@@ -30,13 +30,4 @@ internal static class FollowUps
         => commands.Apply("Add members until the cluster has three.").With("DisableBootstrap", true);
 
     public static Proposal RollBackUpgrade(Proposals commands) => commands.RollBackUpgrade();
-
-    /// <param name="snapshotPath">The snapshot that the rollback saved before it stopped the members.</param>
-    /// <param name="sourceCluster">The name of the snapshot's cluster; null if the snapshot has the topology's UID.</param>
-    public static FollowUp UndoRollback(string snapshotPath, string? sourceCluster) => commands =>
-    {
-        Proposal undo = commands.Restore("Undo the rollback.", RestoreAdvice.SnapshotPath, snapshotPath, replacesRunning: true)
-            .If(EtcdActionCondition.ChangeIsUnwanted, "If you need the data from before the rollback");
-        return sourceCluster is null ? undo : undo.With(Proposals.SourceCluster, sourceCluster);
-    };
 }

@@ -231,6 +231,18 @@ internal sealed class Proposals(ClusterFacts facts)
         return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
     }
 
+    /// <summary>Returns the command that rolls back to the snapshot that a rollback has saved.</summary>
+    /// <param name="sourceCluster">The name of the snapshot's cluster; null if the snapshot has the topology's UID.</param>
+    /// <param name="lostMembers">The members that the operator has declared lost. The command declares no others lost.</param>
+    public Proposal UndoRollback(string snapshotPath, string? sourceCluster, IEnumerable<string> lostMembers, bool mayKeepRevision)
+    {
+        Proposal undo = Restore("Undo the rollback.", RestoreAdvice.SnapshotPath, snapshotPath, replacesRunning: true)
+            .If(EtcdActionCondition.ChangeIsUnwanted, "If you need the data from before the rollback")
+            .When(Topology.Members.All(member => facts.CanChange(member) || lostMembers.Contains(member.Name)));
+        undo = sourceCluster is null ? undo : undo.With(SourceCluster, sourceCluster);
+        return mayKeepRevision ? undo.With("AllowOldRevision", true) : undo;
+    }
+
     /// <summary>Returns the command that restores a cluster of one member.</summary>
     /// <param name="snapshotPath">Null to restore the member's own data.</param>
     public Proposal RestoreAlone(EtcdMember last, string? snapshotPath = null)

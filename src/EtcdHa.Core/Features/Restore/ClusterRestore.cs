@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -30,6 +29,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private EtcdQuorum? _verified;
     private long _verifiedRevision;
     private string? _undoSnapshot;
+    private string? _undoCluster;
 
     public RestoreChecks Checks { get; } = new(context, request, quorumGuard);
 
@@ -93,9 +93,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         _undoSnapshot = saved.Path;
 
         // Data that was lost or restored by hand can lack the UID, and the member IDs that identify it now change with the restore.
-        string? sourceCluster = saved.ClusterUid == context.Topology.ClusterUid ? null : ClusterIdentity.Of(saved, null).Name;
-        context.Events.Warn(
-            $"The data from before the rollback is in the snapshot {saved.Path}.", FollowUps.UndoRollback(saved.Path, sourceCluster));
+        _undoCluster = saved.ClusterUid == context.Topology.ClusterUid ? null : ClusterIdentity.Of(saved, null).Name;
+        context.Events.Warning($"The data from before the rollback is in the snapshot {saved.Path}."
+            + (_undoCluster is null ? "" : $" A rollback to that snapshot needs -SourceCluster {_undoCluster}."));
     }
 
     /// <summary>Stops a running cluster. No data is replaced until all members have stopped.</summary>
@@ -299,6 +299,12 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             Duration = context.Clock.GetElapsedTime(_start),
             UndoSnapshotPath = _undoSnapshot,
         });
+
+        // After an earlier failure, the cluster may still serve its own data, and an undo would discard the newest writes.
+        if (_undoSnapshot is { } saved)
+        {
+            context.Events.Recommend(commands => commands.UndoRollback(saved, _undoCluster, request.LostMembers, request.MayKeepRevision));
+        }
     }
 
     public void Dispose() => Inspector.Dispose();

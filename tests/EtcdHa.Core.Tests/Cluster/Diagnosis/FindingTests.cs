@@ -339,9 +339,19 @@ public sealed class FindingTests
     {
         ClusterFacts facts = Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } };
 
-        string? steps = ErrorAdvice.AfterWarnings([FollowUps.UndoRollback("/staging/saved.db", "other")], facts);
+        string? steps = ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/staging/saved.db", "other", [], true)], facts);
 
-        Assert.Equal(isRecommended, steps?.Contains("-Rollback -SourceCluster other", StringComparison.Ordinal) == true);
+        Assert.Equal(isRecommended, steps?.Contains("-SourceCluster other -AllowOldRevision", StringComparison.Ordinal) == true);
+    }
+
+    [Fact]
+    public void The_undo_of_a_rollback_declares_only_the_members_lost_that_the_operator_has_named()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
+        string? Steps(string[] lost) => ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/s.db", null, lost, false)], facts);
+
+        Assert.Null(Steps([]));
+        Assert.Contains("-LostMember infra2", Steps(["infra2"]), StringComparison.Ordinal);
     }
 
     [Fact]
