@@ -29,11 +29,11 @@ internal sealed class MemberRecovery(
 
         // Only the time after the restart may count toward HealthyPeriod.
         observer.Reset();
-        guard.BackOff.Reset(permit.Member);
+        guard.KubeletDelay.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
             // etcd may be in CrashLoopBackOff. Do not leave this to AwaitRestartAsync, which may not be called without a quorum.
-            await guard.BackOff.ClearAsync(permit.Member, cancellationToken);
+            await guard.KubeletDelay.ClearAsync(permit.Member, cancellationToken);
         }
 
         try
@@ -109,7 +109,7 @@ internal sealed class MemberRecovery(
                     member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
             }
 
-            await guard.BackOff.PollAsync(member, cancellationToken);
+            await guard.KubeletDelay.PollAsync(member, cancellationToken);
             await poll.PauseAsync(cancellationToken);
         }
     }
@@ -133,7 +133,7 @@ internal sealed class MemberRecovery(
                 throw RestartTimedOut(member, settings.RestartTimeout, why);
             }
 
-            await guard.BackOff.PollAsync(member, cancellationToken);
+            await guard.KubeletDelay.PollAsync(member, cancellationToken);
             await poll.PauseAsync(_polls.PauseOf(poll), cancellationToken);
         }
     }
@@ -185,7 +185,7 @@ internal sealed class MemberRecovery(
 
             if (missing.Any(m => m.Member?.Name == member.Name))
             {
-                await guard.BackOff.PollAsync(member, cancellationToken);
+                await guard.KubeletDelay.PollAsync(member, cancellationToken);
             }
 
             await poll.PauseAsync(_polls.PauseAfter(now, poll), cancellationToken);
@@ -252,7 +252,7 @@ internal sealed class MemberRecovery(
         HostSession session = await hosts.OpenAsync(permit.Member, cancellationToken);
         HostState state = await session.ObserveAsync([manifest], cancellationToken);
         long changedAt = clock.GetTimestamp();
-        guard.BackOff.Reset(permit.Member);
+        guard.KubeletDelay.Reset(permit.Member);
         await session.PlaceAsync(StepComparer.Compare([manifest], state), state, cancellationToken);
         try
         {

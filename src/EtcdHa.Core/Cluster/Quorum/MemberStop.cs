@@ -106,7 +106,7 @@ internal static class MemberStop
                 return view;
             }
 
-            await Task.WhenAll(members.Select(member => quorumGuard.BackOff.PollAsync(member, cancellationToken)));
+            await Task.WhenAll(members.Select(member => quorumGuard.KubeletDelay.PollAsync(member, cancellationToken)));
             await poll.PauseAsync(cancellationToken);
         }
     }

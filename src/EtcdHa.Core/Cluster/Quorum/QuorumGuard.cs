@@ -23,7 +23,7 @@ internal sealed class QuorumGuard(
     private ParallelRestarts? _parallel;
 
     /// <summary>For callers that wait for a member to start without <see cref="Recovery"/>.</summary>
-    public KubeletDelay BackOff { get; } = new(topology, hosts, log, clock);
+    public KubeletDelay KubeletDelay { get; } = new(topology, hosts, log, clock);
 
     public MemberRecovery Recovery => new(this, _observer, topology, hosts, health, settings, log, clock);
 

@@ -156,7 +156,7 @@ internal sealed record InstallCheck
         EtcdTopology topology = context.Topology;
         bool mayChange = !context.Settings.IsDryRun;
         TimeSpan timeout = CatchUpTimeout > context.Settings.HealthTimeout ? CatchUpTimeout.Value : context.Settings.HealthTimeout;
-        var backOff = new KubeletDelay(topology, context.Hosts, context.Run.Log, context.Clock);
+        var kubeletDelay = new KubeletDelay(topology, context.Hosts, context.Run.Log, context.Clock);
         var watch = new StartWatch(topology, context.Hosts, context.Clock);
         context.Events.Progress(null, "Waiting until the cluster is healthy");
         IReadOnlyList<EtcdEndpointHealth> rows = await HealthWait.UntilAsync(
@@ -214,7 +214,7 @@ internal sealed record InstallCheck
             }
 
             await Task.WhenAll(now.Where(row => mayChange && !IsEnough(row) && row.MemberId is null)
-                .Select(row => backOff.PollAsync(row.Member!, cancellationToken)));
+                .Select(row => kubeletDelay.PollAsync(row.Member!, cancellationToken)));
         }
     }
 }
