@@ -203,7 +203,7 @@ function Add-ReadyToRun {
     $dependencies = "$root/bin/Dependencies"
     $target = New-Item -ItemType Directory "$dependencies/net$($dotnet.Major)-$runtime" -Force
     $references = (Split-Path ([object].Assembly.Location)), "$root/bin", $dependencies | ForEach-Object { "--reference=$_/*.dll" }
-    Invoke-Step ('EtcdHa.Core', 'Renci.SshNet', 'YamlDotNet', 'Tomlyn', 'Grpc.Net.Client' | ForEach-Object {
+    Invoke-Step ('EtcdHa.Core', 'BouncyCastle.Cryptography', 'Renci.SshNet', 'YamlDotNet', 'Tomlyn', 'Grpc.Net.Client' | ForEach-Object {
             New-Step "precompile-$_" ($compiler, "$dependencies/$_.dll", '--optimize', '--out', "$target/$_.dll" + $references)
         })
 }

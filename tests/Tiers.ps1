@@ -43,10 +43,10 @@ function New-PesterJob {
 }
 
 function New-OlderPowerShellJob {
-    param([string] $Version, [string[]] $Argument = @())
+    param([string] $Version)
     if ($Version -eq '7.5' -and -not (Test-Conda)) { return @{ Name = "acceptance-$Version"; Skip = 'needs micromamba or conda on the PATH' } }
     $program = & "$root/tests/Acceptance/Install-PowerShell.ps1" -Version $Version -Destination "$root/output/powershell"
-    New-PesterJob "acceptance-$Version" ($Argument + '-Core', '-PowerShellVersion', $Version) $program
+    New-PesterJob "acceptance-$Version" ('-Core', '-PowerShellVersion', $Version) $program
 }
 
 # Returns the set-up step for an entry of a part's Needs. Tests whose download has no source on this machine skip themselves,
@@ -159,7 +159,7 @@ $tiers.Soak.acceptance = @{
         New-PesterJob acceptance-examples '-Examples'
         New-PesterJob acceptance-installed
         $isX64 ? (New-PesterJob acceptance-wine '-Wine') : @{ Name = 'acceptance-wine'; Skip = 'Wine needs an x86-64 machine' }
-        New-OlderPowerShellJob 7.4 '-Tls12'
+        New-OlderPowerShellJob 7.4
         New-OlderPowerShellJob 7.5
     }
 }

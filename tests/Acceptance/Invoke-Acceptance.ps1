@@ -21,9 +21,6 @@ Runs only the tests with the tag Wine, which are otherwise left out. Run "tests/
 .PARAMETER PowerShellVersion
 The version that must run the tests, such as 7.4.
 
-.PARAMETER Tls12
-Limits TLS to version 1.2, as on Windows 10 and macOS. Works only on Linux.
-
 .PARAMETER SkipReason
 Why the lab is not available. The tests that need hosts report it.
 
@@ -38,22 +35,12 @@ param(
     [Parameter(ParameterSetName = 'Examples')] [switch] $Examples,
     [Parameter(ParameterSetName = 'Wine')] [switch] $Wine,
     [string] $PowerShellVersion,
-    [switch] $Tls12,
     [string] $SkipReason,
     [string] $ResultPath
 )
 
 $ErrorActionPreference = 'Stop'
 . $PSScriptRoot/Lab.ps1
-
-# OpenSSL reads the environment that the process started with, so the limit needs a new process.
-$tlsLimit = "$PSScriptRoot/tls12.cnf"
-if ($Tls12 -and $env:OPENSSL_CONF -ne $tlsLimit) {
-    $arguments = $PSBoundParameters.GetEnumerator() | ForEach-Object { "-$($_.Key):$($_.Value)" }
-    $program, $first = Get-PowerShellCommand
-    env "OPENSSL_CONF=$tlsLimit" $program @first -NoProfile -File $PSCommandPath @arguments
-    exit $LASTEXITCODE
-}
 
 if ($Core) {
     # The PowerShell 7.4 of Install-PowerShell.ps1 has no PSResourceGet.
@@ -66,7 +53,6 @@ else {
 
 $env:ETCDHA_TEST_SKIP_REASON = $SkipReason ? $SkipReason : $null
 $env:ETCDHA_TEST_POWERSHELL = $PowerShellVersion
-$env:ETCDHA_TEST_TLS = if ($Tls12) { 'Tls12' } else { 'Tls13' }
 
 Import-Module $Pester
 $configuration = New-PesterConfiguration

@@ -109,15 +109,6 @@ Describe 'The kubeadm guide' {
     }
 
     Context 'on the running cluster' -Tag Core {
-        It 'uses the expected TLS version for every connection to etcd' -Skip:(-not $env:ETCDHA_TEST_TLS) {
-            $versions = Get-TlsVersion {
-                $topology | Test-EtcdClusterHealth -StagingPath $staging
-                $topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh
-            }
-            $versions.Count | Should -BeGreaterOrEqual 6
-            $versions | Sort-Object -Unique | Should -Be $env:ETCDHA_TEST_TLS
-        }
-
         It 'reports the state Ok and three healthy members' {
             $status = $topology | Get-EtcdCluster -StagingPath $staging
             $status.State | Should -Be 'Ok' -Because $status.Reason

@@ -28,27 +28,3 @@ function Get-PowerShellCommand {
     if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { [Environment]::ProcessPath, @('exec', "$PSHOME/pwsh.dll") }
     else { [Environment]::ProcessPath, @() }
 }
-
-class TlsListener : Diagnostics.Tracing.EventListener { }
-
-# Returns the TLS version of each handshake that succeeds while the script block runs, from .NET's events.
-function Get-TlsVersion([scriptblock] $During) {
-    # .NET creates the event source at the first handshake.
-    $null = & $During
-    $source = [Diagnostics.Tracing.EventSource]::GetSources() | Where-Object Name -EQ System.Net.Security
-    $listener = [TlsListener]::new()
-    Register-ObjectEvent $listener EventWritten -SourceIdentifier Tls
-    try {
-        $listener.EnableEvents($source, 'Informational')
-        $null = & $During
-        (Get-Event -SourceIdentifier Tls).SourceEventArgs | Where-Object EventName -EQ HandshakeStop |
-            ForEach-Object { [Security.Authentication.SslProtocols] $_.Payload[0] } | Where-Object { $_ -ne 'None' }
-    }
-    finally {
-        $listener.Dispose()
-        Unregister-Event Tls
-
-        # Events that arrive on two threads at once can get the same number, so they are removed by source.
-        Remove-Event -SourceIdentifier Tls -ErrorAction Ignore
-    }
-}

@@ -1,49 +1,41 @@
 using System.Globalization;
-using System.Net;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Transport.Shell;
+using Org.BouncyCastle.Asn1.Pkcs;
+using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Crypto;
+using Org.BouncyCastle.Pkix;
+using Org.BouncyCastle.Security;
+using Org.BouncyCastle.X509;
+using DotNet = System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Describes what is wrong with a server or client certificate.</summary>
+/// <summary>
+/// Verifies a certificate in a TLS handshake. BouncyCastle validates the path (RFC 5280). This class adds the checks that Go's crypto/x509
+/// makes beyond that: the extended key usage, the host name, and the limits of the trusted CA itself.
+/// </summary>
+/// <remarks>
+/// Unlike current Go, it accepts SHA-1 signatures and negative serial numbers, so that an old cluster with such certificates can be backed
+/// up and given new ones. Revocation is not checked, because kubeadm's CAs publish no revocation list.
+/// </remarks>
 internal static class CertificateFault
 {
-    public const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
-    public const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
-
-    private const X509ChainStatusFlags NotOfThisCa = X509ChainStatusFlags.PartialChain
-        | X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.NotSignatureValid;
-
-    /// <summary>Trusts only the etcd CA. Revocation is not checked, because kubeadm's CAs publish no revocation list.</summary>
-    public static X509ChainPolicy Policy(X509Certificate2Collection trust, string usage)
-    {
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        policy.CustomTrustStore.AddRange(trust);
-        policy.ApplicationPolicy.Add(new Oid(usage));
-        return policy;
-    }
+    // Go's limit, maxChainSignatureChecks.
+    private const int MaxSignatureChecks = 100;
 
     /// <summary>Returns the first problem of a server certificate, or null if the certificate is valid.</summary>
-    public static string? OfServer(X509Certificate2? certificate, X509Chain? chain, string host, DateTimeOffset now)
+    /// <param name="chain">The certificate, followed by intermediate CAs in any order.</param>
+    public static string? OfServer(
+        IReadOnlyList<X509Certificate> chain, IReadOnlyList<X509Certificate> trust, string host, DateTimeOffset now)
     {
-        if (certificate is null || chain is null)
+        if (chain.Count == 0)
         {
             return "server sent no certificate";
         }
 
-        // Do not match the host name against the common name. .NET does so by default, but Go, and therefore etcdctl, does not.
-        string? fault = InChain(chain, now, "server");
-        if (fault is null && !certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false))
-        {
-            fault = $"is not valid for {host} ({ValidFor(certificate)})";
-        }
-
+        string? fault = InChain(chain, trust, KeyPurposeID.id_kp_serverAuth, now, host);
         return fault is null ? null : "server certificate " + RemoteText.Clean(fault);
     }
 
@@ -51,81 +43,191 @@ internal static class CertificateFault
     /// Returns the first problem of the client certificate, or null. It only explains why a server refused the certificate.
     /// </summary>
     public static string? OfClient(EtcdClientCredentials credentials, DateTimeOffset now)
+        => InChain(credentials.Chain, credentials.Trust, KeyPurposeID.id_kp_clientAuth, now, host: null);
+
+    // Go accepts a version 1 certificate as a trusted CA, although it cannot have the extension that says so.
+    public static bool IsCa(X509Certificate certificate) => certificate.Version == 1 || certificate.GetBasicConstraints() >= 0;
+
+    /// <summary>The exceptions that BouncyCastle and .NET throw for a malformed certificate or key.</summary>
+    public static bool IsMalformedInput(Exception error) => error is ArgumentException or InvalidOperationException or InvalidCastException
+        or FormatException or IOException or GeneralSecurityException or SecurityUtilityException or CryptoException
+        or CryptographicException or System.Formats.Asn1.AsnContentException;
+
+    private static string? InChain(
+        IReadOnlyList<X509Certificate> chain, IReadOnlyList<X509Certificate> trust, KeyPurposeID usage, DateTimeOffset now, string? host)
     {
-        using var chain = new X509Chain { ChainPolicy = Policy(credentials.Trust, ClientAuthentication) };
-        chain.ChainPolicy.ExtraStore.AddRange(credentials.Intermediates);
-        return chain.Build(credentials.Certificate) ? null : InChain(chain, now, "client");
+        try
+        {
+            // There can be several paths, for example through an expired CA and through its renewal.
+            string?[] problems = [.. Paths(chain, trust).Select(path => InPath(path, usage, now.UtcDateTime))];
+            if (problems.Length == 0)
+            {
+                return $"is not signed by the etcd CA (its issuer is {chain[0].IssuerDN})";
+            }
+
+            if (!problems.Contains(null))
+            {
+                return problems[0];
+            }
+
+            return host is null ? null : HostProblem(chain[0], host);
+        }
+        catch (Exception error) when (IsMalformedInput(error))
+        {
+            return $"is not accepted ({error.Message.TrimEnd('.')})";
+        }
     }
 
-    // Returns the first problem, or null. Like Go, this checks the chain only up to the first trusted certificate. .NET would require the
-    // chain to end at a self-signed certificate.
-    private static string? InChain(X509Chain chain, DateTimeOffset now, string side)
+    // Each path starts with the leaf, and ends with the first trusted certificate, which need not be self-signed.
+    private static List<X509Certificate[]> Paths(IReadOnlyList<X509Certificate> chain, IReadOnlyList<X509Certificate> trust)
     {
-        X509ChainStatusFlags found = Flags(chain.ChainStatus);
-        X509Certificate2[] certificates = [.. chain.ChainElements.Select(e => e.Certificate)];
-        int anchor = Array.FindIndex(
-            certificates, Math.Min(1, certificates.Length), certificate => IsTrusted(certificate, chain.ChainPolicy.CustomTrustStore));
-        if (anchor > 0)
+        List<X509Certificate[]> paths = [];
+        int checks = 0;
+        Extend([chain[0]]);
+        return paths;
+
+        void Extend(X509Certificate[] path)
         {
-            certificates = certificates[..(anchor + 1)];
-            found = Flags(chain.ChainElements.Take(anchor + 1).SelectMany(e => e.ChainElementStatus))
-                & ~(X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot);
+            paths.AddRange(trust.Where(ca => HasSigned(ca, path[^1])).Select(ca => (X509Certificate[])[.. path, ca]));
+            foreach (X509Certificate issuer in chain.Except(path).Except(trust).Where(ca => HasSigned(ca, path[^1])))
+            {
+                Extend([.. path, issuer]);
+            }
         }
 
-        if ((found & NotOfThisCa) != 0)
-        {
-            return $"is not signed by the etcd CA (its issuer is {chain.ChainElements[0].Certificate.Issuer})";
-        }
-
-        // .NET checks the validity period of the last certificate in a chain only if that certificate is self-signed.
-        if (ValidityProblem(certificates, now.UtcDateTime) is { } validityProblem)
-        {
-            return validityProblem;
-        }
-
-        if (found.HasFlag(X509ChainStatusFlags.NotValidForUsage))
-        {
-            return $"is not valid for {side} authentication (it lacks the extended key usage {side}Auth)";
-        }
-
-        return found == X509ChainStatusFlags.NoError ? null : $"is not accepted ({found})";
+        bool HasSigned(X509Certificate ca, X509Certificate certificate)
+            => certificate.IssuerDN.Equivalent(ca.SubjectDN, inOrder: true) && ++checks <= MaxSignatureChecks
+                && IsSignatureValid(certificate, ca);
     }
 
-    private static X509ChainStatusFlags Flags(IEnumerable<X509ChainStatus> statuses)
-        => statuses.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
-
-    // X509Certificate.Equals would be unsafe: it compares only the issuer and the serial number, which an attacker can copy.
-    private static bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection trust)
-        => trust.Any(trusted => trusted.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
-
-    private static string? ValidityProblem(X509Certificate2[] certificates, DateTime now)
+    private static bool IsSignatureValid(X509Certificate certificate, X509Certificate ca)
     {
-        for (int i = 0; i < certificates.Length; i++)
+        try
         {
-            X509Certificate2 certificate = certificates[i];
+            return certificate.IsSignatureValid(ca.GetPublicKey());
+        }
+        catch (Exception error) when (IsMalformedInput(error))
+        {
+            // A CA of the same name can have another type of key.
+            return false;
+        }
+    }
+
+    private static string? InPath(X509Certificate[] path, KeyPurposeID usage, DateTime now)
+    {
+        string side = usage.Equals(KeyPurposeID.id_kp_serverAuth) ? "server" : "client";
+        for (int i = 0; i < path.Length; i++)
+        {
+            X509Certificate certificate = path[i];
             string of = i == 0 ? "" : "is signed by a CA that ";
-            if (certificate.NotAfter.ToUniversalTime() < now)
+            if (certificate.NotAfter < now)
             {
                 return $"{of}expired on {Utc(certificate.NotAfter)}";
             }
 
-            if (certificate.NotBefore.ToUniversalTime() > now)
+            if (certificate.NotBefore > now)
             {
                 return $"{of}is not valid before {Utc(certificate.NotBefore)}";
+            }
+
+            if (!Allows(certificate, usage))
+            {
+                return $"{of}is not valid for {side} authentication (it lacks the extended key usage {side}Auth)";
+            }
+        }
+
+        if (path[..^1].FirstOrDefault(HasBrokenHash) is { } forgeable)
+        {
+            return $"relies on a signature with {forgeable.SigAlgName}, which can be forged";
+        }
+
+        return AnchorProblem(path) ?? PathProblem(path, now);
+    }
+
+    private static bool Allows(X509Certificate certificate, KeyPurposeID usage)
+        => certificate.GetExtendedKeyUsage() is not { Count: > 0 } usages
+            || usages.Contains(usage) || usages.Contains(KeyPurposeID.AnyExtendedKeyUsage);
+
+    private static bool HasBrokenHash(X509Certificate certificate)
+        => certificate.SignatureAlgorithm.Algorithm is var algorithm
+            && (algorithm.Equals(PkcsObjectIdentifiers.MD2WithRsaEncryption) || algorithm.Equals(PkcsObjectIdentifiers.MD4WithRsaEncryption)
+                || algorithm.Equals(PkcsObjectIdentifiers.MD5WithRsaEncryption));
+
+    // RFC 5280 takes only the name and the key from the trusted certificate.
+    private static string? AnchorProblem(X509Certificate[] path)
+    {
+        const int KeyCertSign = 5;
+        X509Certificate anchor = path[^1];
+        if (!IsCa(anchor) || anchor.GetKeyUsage()?[KeyCertSign] == false)
+        {
+            return $"is signed by {anchor.SubjectDN}, which may not sign certificates";
+        }
+
+        if (anchor.Version > 1 && path.Length - 2 > anchor.GetBasicConstraints())
+        {
+            return $"has more intermediate CAs than {anchor.SubjectDN} allows";
+        }
+
+        if (anchor.GetExtensionValue(X509Extensions.NameConstraints) is { } extension)
+        {
+            var constraints = new Documents.Pki.NameConstraints(extension.GetOctets());
+            if (NamesOf(path[0]).FirstOrDefault(constraints.Forbids) is { } name)
+            {
+                return $"has the name {name.Value}, which {anchor.SubjectDN} may not sign";
             }
         }
 
         return null;
     }
 
-    private static string ValidFor(X509Certificate2 certificate)
+    private static string? PathProblem(X509Certificate[] path, DateTime now)
     {
-        var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(san => san.EnumerateDnsNames().Concat(san.EnumerateIPAddresses().Select((IPAddress ip) => ip.ToString())))
-            .ToList();
-        return names.Count == 0 ? "it has no SANs" : "valid for " + string.Join(", ", names);
+        var parameters = new PkixParameters(new HashSet<TrustAnchor> { new(path[^1], null) }) { IsRevocationEnabled = false, Date = now };
+        parameters.AddCertPathChecker(new ExtendedKeyUsageIsChecked());
+        try
+        {
+            new PkixCertPathValidator().Validate(new PkixCertPath(path[..^1]), parameters);
+            return null;
+        }
+        catch (PkixCertPathValidatorException error)
+        {
+            return $"is not accepted ({error.Message.TrimEnd('.')})";
+        }
     }
 
-    private static string Utc(DateTime time) =>
-        time.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    private static string? HostProblem(X509Certificate certificate, string host)
+    {
+        // Go, and therefore etcdctl, does not match the host name against the common name.
+        using var leaf = new DotNet.X509Certificate2(certificate.GetEncoded());
+        if (leaf.MatchesHostname(host, allowWildcards: true, allowCommonName: false))
+        {
+            return null;
+        }
+
+        string[] names = [.. NamesOf(certificate).Where(n => n.Kind is AlternativeName.Dns or AlternativeName.IP)
+            .OrderBy(n => n.Kind == AlternativeName.IP).Select(n => n.Value)];
+        return $"is not valid for {host} ({(names.Length == 0 ? "it has no SANs" : "valid for " + string.Join(", ", names))})";
+    }
+
+    private static List<AlternativeName> NamesOf(X509Certificate certificate)
+        => certificate.GetExtensionValue(X509Extensions.SubjectAlternativeName) is { } extension
+            ? ExtensionValues.AlternativeNamesOf(extension.GetOctets())
+            : [];
+
+    private static string Utc(DateTime time) => time.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>Without this, the validator refuses an intermediate CA whose extended key usage is marked as critical.</summary>
+    private sealed class ExtendedKeyUsageIsChecked : PkixCertPathChecker
+    {
+        public override void Init(bool forward)
+        {
+        }
+
+        public override bool IsForwardCheckingSupported() => true;
+
+        public override ISet<string> GetSupportedExtensions() => new HashSet<string> { Oids.ExtendedKeyUsage };
+
+        public override void Check(X509Certificate cert, ISet<string> unresolvedCritExts)
+            => unresolvedCritExts.Remove(Oids.ExtendedKeyUsage);
+    }
 }

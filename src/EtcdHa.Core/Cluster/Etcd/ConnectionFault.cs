@@ -1,14 +1,11 @@
-using System.ComponentModel;
 using System.Net.Sockets;
-using System.Security.Authentication;
-using System.Security.Cryptography;
-using System.Text.RegularExpressions;
 using EtcdHa.Core.Transport.Shell;
+using Org.BouncyCastle.Tls;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>Describes why a connection failed, in etcdctl's words where it has any, such as <c>connect: connection refused</c>.</summary>
-internal static partial class ConnectionFault
+internal static class ConnectionFault
 {
     /// <summary>The error message that etcdctl prints for any timeout.</summary>
     public const string TooLate = "context deadline exceeded";
@@ -32,32 +29,33 @@ internal static partial class ConnectionFault
         };
     }
 
-    /// <summary>The exceptions that a failed TLS handshake can throw. They differ between operating systems.</summary>
-    public static bool IsTlsError(Exception error) => error is IOException or AuthenticationException or OperationCanceledException
-        or Win32Exception or CryptographicException or NotSupportedException;
-
     /// <summary>Describes a TLS failure at any time before the server's first response.</summary>
-    /// <param name="error">The exception of the TLS library, or null if the server closed the connection normally.</param>
-    /// <param name="credentials">The credentials that the client presented, or null if it presented none.</param>
-    public static EtcdConnectionException OfTls(
-        Exception? error, TlsRecordStream records, EtcdClientCredentials? credentials, DateTimeOffset now)
+    /// <param name="error">The exception of the stream, or null if the server closed the connection normally.</param>
+    public static EtcdConnectionException OfTls(Exception? error, TlsStream stream)
     {
-        TlsFailure failure = Classify(error, records);
-        string alert = records.Alert is { } sent and not TlsAlert.CloseNotify
-            ? $" ({WordStart().Replace(sent.ToString(), " ").ToLowerInvariant()})"
+        TlsHandshake handshake = stream.Handshake;
+        if (handshake.ServerFault is { } serverFault)
+        {
+            return new EtcdConnectionException(serverFault, error);
+        }
+
+        TlsFailure failure = Classify(error, stream);
+        string alert = handshake.Alert is { } sent and not AlertDescription.close_notify
+            ? $" ({AlertDescription.GetName(sent).Replace('_', ' ')})"
             : "";
         bool isRefusal = failure is TlsFailure.CertificateRefused or TlsFailure.ClosedAfterCertificate;
-        string? fault = isRefusal && credentials is not null ? CertificateFault.OfClient(credentials, now) : null;
+        string? fault = isRefusal && handshake.Credentials is { } client ? CertificateFault.OfClient(client, DateTimeOffset.UtcNow) : null;
+        bool isOldVersion = handshake.Alert == AlertDescription.protocol_version
+            || error is TlsFatalAlert { AlertDescription: AlertDescription.protocol_version };
         string message = failure switch
         {
             _ when fault is not null => $"server refused the client certificate{alert}: the certificate {fault}",
+            _ when isOldVersion => "server supports neither TLS 1.2 nor TLS 1.3",
             TlsFailure.TimedOut => $"{TooLate} (TLS handshake)",
             TlsFailure.NotTls => "server did not answer with TLS",
-            TlsFailure.CertificateRefused when credentials is null => $"server requires a client certificate{alert}",
+            TlsFailure.CertificateRefused when handshake.Credentials is null => $"server requires a client certificate{alert}",
             TlsFailure.CertificateRefused => $"server refused the client certificate{alert}",
             TlsFailure.ClosedAfterCertificate => "server closed the connection; it may have refused the client certificate",
-            TlsFailure.OtherAlert when records.Alert == TlsAlert.ProtocolVersion
-                => "server and this computer have no TLS version in common; check etcd's tls-min-version",
             TlsFailure.OtherAlert => $"server aborted the TLS handshake{alert}",
             TlsFailure.Closed => "server closed the connection during the TLS handshake",
             _ => "TLS handshake failed: " + RemoteText.Clean(error!.GetBaseException().Message.ReplaceLineEndings(" ").TrimEnd('.')),
@@ -65,25 +63,28 @@ internal static partial class ConnectionFault
         return new EtcdConnectionException(message, error) { Tls = failure };
     }
 
-    private static TlsFailure Classify(Exception? error, TlsRecordStream records) => records switch
+    private static TlsFailure Classify(Exception? error, TlsStream stream)
     {
-        { IsNotTls: true } => TlsFailure.NotTls,
-        _ when error is OperationCanceledException => TlsFailure.TimedOut,
-        { Alert: (>= TlsAlert.BadCertificate and <= TlsAlert.CertificateUnknown) or TlsAlert.UnknownCa or TlsAlert.AccessDenied }
-            or { Alert: TlsAlert.CertificateRequired } => TlsFailure.CertificateRefused,
+        bool hasAnswered = stream.Handshake.HasAnsweredCertificateRequest;
+        TlsFailure closed = hasAnswered ? TlsFailure.ClosedAfterCertificate : TlsFailure.Closed;
+        return stream.Handshake.Alert switch
+        {
+            _ when stream.IsNotTls => TlsFailure.NotTls,
+            _ when error is OperationCanceledException => TlsFailure.TimedOut,
+            (>= AlertDescription.bad_certificate and <= AlertDescription.certificate_unknown) or AlertDescription.unknown_ca
+                or AlertDescription.access_denied or AlertDescription.certificate_required => TlsFailure.CertificateRefused,
 
-        // TLS 1.2 has no separate alert for a missing certificate. Before the client has answered the ServerHello, handshake_failure means
-        // that there is no common cipher suite. Afterwards, it means that the client certificate is missing or was refused.
-        { Alert: TlsAlert.HandshakeFailure, HasClientAnswered: true } => TlsFailure.CertificateRefused,
-        { Alert: not (null or TlsAlert.CloseNotify) } => TlsFailure.OtherAlert,
+            // TLS 1.2 has no alert for a missing certificate. Earlier in the handshake, this alert means no common cipher suite.
+            AlertDescription.handshake_failure when hasAnswered => TlsFailure.CertificateRefused,
 
-        // An encrypted alert cannot be read. Assume that the client certificate was refused, because the server has nothing else to check
-        // at that point.
-        { EndsWithEncryptedAlert: true, HasClientAnswered: true } when error is not null => TlsFailure.CertificateRefused,
-        _ when error is null || records.IsClosed || records.Alert == TlsAlert.CloseNotify
-            => records.HasClientAnswered ? TlsFailure.ClosedAfterCertificate : TlsFailure.Closed,
-        _ => TlsFailure.Local,
-    };
+            // OpenSSL's and Go's alert for a signature that does not verify, as from another CA of the same name.
+            AlertDescription.decrypt_error when hasAnswered => TlsFailure.CertificateRefused,
+            AlertDescription.close_notify => closed,
+            not null => TlsFailure.OtherAlert,
+            _ when error is null || stream.IsDisconnected => closed,
+            _ => TlsFailure.Local,
+        };
+    }
 
     private static string Words(SocketException error) => error.SocketErrorCode switch
     {
@@ -95,7 +96,4 @@ internal static partial class ConnectionFault
         SocketError.TryAgain => "temporary failure in name resolution",
         _ => error.Message.ReplaceLineEndings(" "),
     };
-
-    [GeneratedRegex("(?<=[a-z])(?=[A-Z])", RegexOptions.CultureInvariant)]
-    private static partial Regex WordStart();
 }

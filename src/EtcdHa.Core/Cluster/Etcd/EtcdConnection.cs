@@ -1,7 +1,3 @@
-using System.Net;
-using System.Net.Security;
-using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
 using Etcdserverpb;
@@ -18,11 +14,11 @@ internal sealed partial class EtcdConnection : IDisposable
     // etcd's responses are small. The limit protects the memory from a server that is not etcd.
     private const int MaxAnswerBytes = 1024 * 1024;
 
-    private readonly SslStream _stream;
+    private readonly TlsStream _stream;
     private readonly GrpcChannel _channel;
     private int _handedOut;
 
-    private EtcdConnection(EtcdEndpoint endpoint, SslStream stream)
+    private EtcdConnection(EtcdEndpoint endpoint, TlsStream stream)
     {
         _stream = stream;
         var handler = new SocketsHttpHandler
@@ -33,7 +29,9 @@ internal sealed partial class EtcdConnection : IDisposable
             ActivityHeadersPropagator = null,
             ConnectCallback = (_, _) => TakeStream(),
         };
-        _channel = GrpcChannel.ForAddress(endpoint.ClientUrl, new GrpcChannelOptions
+
+        // The stream has already set up TLS, so the handler must not do it again. etcd ignores the scheme of a request.
+        _channel = GrpcChannel.ForAddress($"http://{endpoint.ClientUrl.Authority}", new GrpcChannelOptions
         {
             HttpHandler = handler,
             DisposeHttpClient = true,
@@ -54,15 +52,16 @@ internal sealed partial class EtcdConnection : IDisposable
     public Lease.LeaseClient Lease { get; }
 
     /// <summary>The expiry time of the member's server certificate.</summary>
-    public DateTimeOffset? CertificateNotAfter => (_stream.RemoteCertificate as X509Certificate2)?.NotAfter.ToUniversalTime();
+    public DateTimeOffset CertificateNotAfter => new(_stream.Handshake.ServerChain[0].NotAfter, TimeSpan.Zero);
 
     /// <exception cref="EtcdConnectionException">The connection failed, or <paramref name="cancellation"/> was canceled while
     /// connecting.</exception>
     public static async Task<EtcdConnection> OpenAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
     {
-        (SslStream stream, _) = await SecureAsync(endpoint, credentials, [SslApplicationProtocol.Http2], cancellation);
-        if (stream.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2)
+        var handshake = TlsHandshake.Verified(endpoint.Host, credentials, offersHttp2: true);
+        TlsStream stream = await TlsStream.OpenAsync(endpoint, handshake, cancellation);
+        if (handshake.IsHttp2)
         {
             return new EtcdConnection(endpoint, stream);
         }
@@ -82,7 +81,7 @@ internal sealed partial class EtcdConnection : IDisposable
     {
         try
         {
-            await RequireAnswerAsync(endpoint, credentials, [SslApplicationProtocol.Http2], [], cancellation);
+            await RequireAnswerAsync(endpoint, TlsHandshake.Verified(endpoint.Host, credentials, offersHttp2: true), [], cancellation);
             return null;
         }
         catch (EtcdConnectionException error)
@@ -112,7 +111,7 @@ internal sealed partial class EtcdConnection : IDisposable
     {
         try
         {
-            await RequireAnswerAsync(endpoint, credentials, [], Request("/version"), cancellation);
+            await RequireAnswerAsync(endpoint, TlsHandshake.Verified(endpoint.Host, credentials), Request("/version"), cancellation);
             return true;
         }
         catch (EtcdConnectionException error) when (error.IsClientRefused)
@@ -143,12 +142,12 @@ internal sealed partial class EtcdConnection : IDisposable
     /// <summary>Opens a TLS connection for HTTP/1.1 requests. The caller must dispose the stream.</summary>
     /// <exception cref="EtcdConnectionException">The member is unreachable, timed out, or has an untrusted certificate.</exception>
     public static async Task<Stream> OpenHttpAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
-        => (await SecureAsync(endpoint, credentials, [], cancellation)).Stream;
+        => await TlsStream.OpenAsync(endpoint, TlsHandshake.Verified(endpoint.Host, credentials), cancellation);
 
     private static async Task<string?> GetAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex pattern, CancellationToken cancellation)
     {
-        (SslStream stream, _) = await SecureAsync(endpoint, credentials, [], cancellation);
+        Stream stream = await OpenHttpAsync(endpoint, credentials, cancellation);
         using var reader = new StreamReader(stream);
         try
         {
@@ -172,114 +171,20 @@ internal sealed partial class EtcdConnection : IDisposable
     private static partial Regex CommandLine();
 
     private static async Task RequireAnswerAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, byte[] request,
-        CancellationToken cancellation)
+        EtcdEndpoint endpoint, TlsHandshake handshake, byte[] request, CancellationToken cancellation)
     {
-        (SslStream stream, TlsRecordStream records) = await SecureAsync(endpoint, credentials, protocols, cancellation);
-        await using (stream)
+        await using TlsStream stream = await TlsStream.OpenAsync(endpoint, handshake, cancellation);
+        try
         {
-            try
+            await stream.WriteAsync(request, cancellation);
+            if (await stream.ReadAsync(new byte[1], cancellation) == 0)
             {
-                if (request.Length > 0)
-                {
-                    await stream.WriteAsync(request, cancellation);
-                }
-
-                if (await stream.ReadAsync(new byte[1], cancellation) == 0)
-                {
-                    throw ConnectionFault.OfTls(null, records, credentials, DateTimeOffset.UtcNow);
-                }
-            }
-            catch (Exception error) when (error is not OperationCanceledException && ConnectionFault.IsTlsError(error))
-            {
-                throw ConnectionFault.OfTls(error, records, credentials, DateTimeOffset.UtcNow);
+                throw ConnectionFault.OfTls(null, stream);
             }
         }
-    }
-
-    private static async Task<(SslStream Stream, TlsRecordStream Records)> SecureAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, CancellationToken cancellation)
-    {
-        var records = new TlsRecordStream(await DialAsync(endpoint, cancellation));
-        var stream = new SslStream(records);
-        string? fault = null;
-        var options = new SslClientAuthenticationOptions
+        catch (IOException error)
         {
-            TargetHost = endpoint.Host,
-            ApplicationProtocols = protocols,
-            ClientCertificateContext = credentials.ClientCertificate,
-            CertificateChainPolicy = CertificateFault.Policy(credentials.Trust, CertificateFault.ServerAuthentication),
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-            {
-                fault = CertificateFault.OfServer(certificate as X509Certificate2, chain, endpoint.Host, DateTimeOffset.UtcNow);
-                return fault is null;
-            },
-            // Do not resume TLS sessions: in a resumed session, the server does not present its current certificate.
-            AllowTlsResume = false,
-        };
-        try
-        {
-            await stream.AuthenticateAsClientAsync(options, cancellation);
-            return (stream, records);
-        }
-        catch (Exception error) when (ConnectionFault.IsTlsError(error))
-        {
-            await stream.DisposeAsync();
-            throw fault is null
-                ? ConnectionFault.OfTls(error, records, credentials, DateTimeOffset.UtcNow)
-                : new EtcdConnectionException(fault, error);
-        }
-    }
-
-    /// <exception cref="EtcdConnectionException">The endpoint is unreachable.</exception>
-    internal static async Task<Stream> DialAsync(EtcdEndpoint endpoint, CancellationToken cancellation)
-    {
-        string host = endpoint.Host;
-        int port = endpoint.ClientUrl.Port;
-        try
-        {
-            return await (endpoint.Dial ?? ConnectAsync)(host, port, cancellation);
-        }
-        catch (Exception error) when (error is SocketException or EtcdHaException or OperationCanceledException)
-        {
-            throw new EtcdConnectionException(ConnectionFault.OfDial(error, host, port), error);
-        }
-    }
-
-    private static async Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellation)
-    {
-        IPAddress[] addresses = await ResolveAsync(host, cancellation);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(addresses, port, cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellation)
-    {
-        if (IPAddress.TryParse(host, out IPAddress? address))
-        {
-            return [address];
-        }
-
-        try
-        {
-            // On Linux, .NET's asynchronous lookup blocks a thread pool thread, so a DNS server that does not respond could use up the
-            // pool.
-            return await Task.Factory.StartNew(
-                () => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                .WaitAsync(cancellation);
-        }
-        catch (Exception error) when (error is SocketException or OperationCanceledException)
-        {
-            throw new EtcdConnectionException(ConnectionFault.OfLookup(error, host), error);
+            throw ConnectionFault.OfTls(error, stream);
         }
     }
 

@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>A member's client URL and the method of connecting to it.</summary>
@@ -27,6 +30,57 @@ internal sealed record EtcdEndpoint
 
     /// <summary>The host name or IP address in the client URL. An IPv6 address has no brackets.</summary>
     internal string Host => ClientUrl.IdnHost.Trim('[', ']');
+
+    /// <summary>Opens a connection without TLS.</summary>
+    /// <exception cref="EtcdConnectionException">The endpoint is unreachable.</exception>
+    internal async Task<Stream> ConnectAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await (Dial ?? DialTcpAsync)(Host, ClientUrl.Port, cancellation);
+        }
+        catch (Exception error) when (error is SocketException or EtcdHaException or OperationCanceledException)
+        {
+            throw new EtcdConnectionException(ConnectionFault.OfDial(error, Host, ClientUrl.Port), error);
+        }
+    }
+
+    private static async Task<Stream> DialTcpAsync(string host, int port, CancellationToken cancellation)
+    {
+        IPAddress[] addresses = await ResolveAsync(host, cancellation);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(addresses, port, cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellation)
+    {
+        if (IPAddress.TryParse(host, out IPAddress? address))
+        {
+            return [address];
+        }
+
+        try
+        {
+            // On Linux, .NET's asynchronous lookup blocks a thread pool thread, so a DNS server that does not respond could use up the
+            // pool.
+            return await Task.Factory.StartNew(
+                () => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .WaitAsync(cancellation);
+        }
+        catch (Exception error) when (error is SocketException or OperationCanceledException)
+        {
+            throw new EtcdConnectionException(ConnectionFault.OfLookup(error, host), error);
+        }
+    }
 
     private static bool HasMoreThanHostAndPort(Uri url) => url.PathAndQuery != "/" || url.UserInfo.Length > 0 || url.Fragment.Length > 0;
 }

@@ -160,7 +160,7 @@ internal sealed class HealthProbe(
                 topology,
                 via,
                 endpoint => ServedCertificate.ReadAsync(
-                    new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials.Certificate, cancellationToken),
+                    new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials, cancellationToken),
                 cancellationToken);
             using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
             return certificate.NotAfter.ToUniversalTime();

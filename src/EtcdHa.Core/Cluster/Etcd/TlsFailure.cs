@@ -23,6 +23,6 @@ internal enum TlsFailure
     /// <summary>The server disconnected before it received the client certificate.</summary>
     Closed,
 
-    /// <summary>The workstation's TLS library failed. The server reported no error.</summary>
+    /// <summary>The server's messages broke the protocol. The server reported no error.</summary>
     Local,
 }

@@ -33,7 +33,6 @@ internal static class ArgumentValues
             + $"Specify a size in bytes or a time in milliseconds, without a unit suffix.")),
         .. Elections(topology),
         .. Repeats(topology),
-        .. TlsVersion(topology),
     ];
 
     /// <summary>etcd's tuning guide requires the same heartbeat interval and election timeout on all members.</summary>
@@ -65,15 +64,6 @@ internal static class ArgumentValues
                 CultureInfo.InvariantCulture,
                 $"{Election} is {election} and {Heartbeat} is {heartbeat}. etcd requires an election timeout of at least 5 times the "
                 + $"heartbeat interval, and at most 50000 ms.");
-        }
-    }
-
-    private static IEnumerable<string> TlsVersion(EtcdTopology topology)
-    {
-        if (topology.ExtraArgs.LastOrDefault(a => a.Name == "tls-min-version")?.Value == "TLS1.3")
-        {
-            yield return "With tls-min-version=TLS1.3, EtcdHa cannot connect to etcd from Windows 10, Windows Server 2019 and earlier, or "
-                + "macOS, even with -ThroughSsh. PowerShell supports only TLS 1.2 on those systems.";
         }
     }
 

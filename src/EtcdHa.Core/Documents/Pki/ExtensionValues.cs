@@ -68,7 +68,8 @@ internal sealed record ExtensionValues
     private static string[] ExtendedKeyUsagesOf(X509Extension extension)
         => [.. new X509EnhancedKeyUsageExtension(extension, extension.Critical).EnhancedKeyUsages.Cast<Oid>().Select(o => o.Value!)];
 
-    private static List<AlternativeName> AlternativeNamesOf(byte[] extension)
+    /// <exception cref="AsnContentException">The extension contains invalid ASN.1 data.</exception>
+    public static List<AlternativeName> AlternativeNamesOf(byte[] extension)
     {
         List<AlternativeName> names = [];
         AsnReader reader = new AsnReader(extension, AsnEncodingRules.DER).ReadSequence();

@@ -1,5 +1,3 @@
-using System.Net.Security;
-using System.Security.Authentication;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Transport.Shell;
 
@@ -25,13 +23,8 @@ internal static class ApiServerHealth
         try
         {
             await using ISshTransport host = await connect(limit.Token);
-            await using var stream = new SslStream(await EtcdConnection.DialAsync(new(url, host.ConnectAsync), limit.Token));
-            var options = new SslClientAuthenticationOptions
-            {
-                TargetHost = url.IdnHost,
-                RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
-            };
-            await stream.AuthenticateAsClientAsync(options, limit.Token);
+            var endpoint = new EtcdEndpoint(url, host.ConnectAsync);
+            await using TlsStream stream = await TlsStream.OpenAsync(endpoint, TlsHandshake.Unverified(endpoint.Host), limit.Token);
             await stream.WriteAsync("GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"u8.ToArray(), limit.Token);
             using var reader = new StreamReader(stream);
             string? answer = await reader.ReadLineAsync(limit.Token);
@@ -53,11 +46,10 @@ internal static class ApiServerHealth
 
             return status is "200" or "401" ? null : $"/readyz returned {answer ?? "nothing"}";
         }
-        catch (Exception e) when (e is EtcdSshException or EtcdConnectionException or IOException or AuthenticationException
-            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception e) when (e is EtcdSshException or EtcdConnectionException or IOException or OperationCanceledException)
         {
-            Exception cause = e is AuthenticationException ? e.GetBaseException() : e;
-            return $"{url.GetLeftPart(UriPartial.Authority)} does not answer: {cause.Message}";
+            cancellationToken.ThrowIfCancellationRequested();
+            return $"{url.GetLeftPart(UriPartial.Authority)} does not answer: {e.Message}";
         }
     }
 }

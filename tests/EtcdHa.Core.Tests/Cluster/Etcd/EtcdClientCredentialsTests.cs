@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
@@ -33,37 +33,48 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         using var fromSec1 = new EtcdClientCredentials(_ca.Pem, certificate, sec1);
         using var fromPkcs8 = new EtcdClientCredentials(_ca.Pem, certificate, key.ExportPkcs8PrivateKeyPem());
 
-        Assert.True(fromSec1.Certificate.HasPrivateKey);
-        Assert.True(fromPkcs8.Certificate.HasPrivateKey);
+        Assert.True(fromSec1.Key.IsPrivate);
+        Assert.Equal(fromSec1.Key, fromPkcs8.Key);
+    }
+
+    // "openssl ecparam -genkey" writes such a file, and Git for Windows adds the CRs.
+    [Fact]
+    public void A_key_file_may_start_with_curve_parameters_and_have_CRLF()
+    {
+        (string certificate, string key) = _ca.Issue("client");
+        string file = $"-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n{key}\n".ReplaceLineEndings("\r\n");
+
+        Assert.True(new EtcdClientCredentials(_ca.Pem, certificate, file).Key.IsPrivate);
     }
 
     [Fact]
-    public void A_failure_of_the_operating_system_is_not_blamed_on_a_valid_key()
+    public void A_damaged_certificate_or_key_causes_only_a_typed_error()
     {
-        (string pem, string key) = _ca.Issue("client");
-        using var certificate = X509Certificate2.CreateFromPem(pem);
-        var failure = new CryptographicException("Access denied.");
+        (string certificate, string key) = _ca.Issue("client", ["10.0.0.6"]);
+        using EtcdClientCredentials trusting = _ca.Client();
+        foreach (string damaged in WithEachByteChanged(certificate))
+        {
+            Exception? error = Record.Exception(() => Assert.NotNull(CertificateFault.OfServer(
+                new EtcdClientCredentials(_ca.Pem, damaged, key).Chain, trusting.Trust, "10.0.0.6", DateTimeOffset.UtcNow)));
+            Assert.True(error is null or EtcdCertificateException, error?.ToString());
+        }
 
-        Assert.Equal("ClientKeyLoadFailed", EtcdClientCredentials.KeyError(failure, certificate, key).ErrorId);
-        Assert.Equal("EtcdClientKeyInvalid", EtcdClientCredentials.KeyError(failure, certificate, _ca.Issue("other").Key).ErrorId);
+        foreach (string damaged in WithEachByteChanged(key))
+        {
+            Exception? error = Record.Exception(() => new EtcdClientCredentials(_ca.Pem, certificate, damaged));
+            Assert.True(error is null or EtcdCertificateException, error?.ToString());
+        }
     }
 
-    [Theory]
-    [InlineData(true, new[] { X509KeyStorageFlags.UserKeySet })]
-    [InlineData(false, new[] { X509KeyStorageFlags.UserKeySet, X509KeyStorageFlags.MachineKeySet })]
-    public void The_machines_key_store_is_used_only_without_a_user_profile(bool hasProfile, X509KeyStorageFlags[] expected)
+    private static IEnumerable<string> WithEachByteChanged(string pem)
     {
-        List<X509KeyStorageFlags> tried = [];
-
-        using X509Certificate2 imported = EtcdClientCredentials.ImportIntoKeyStore(store =>
+        PemFields block = PemEncoding.Find(pem);
+        for (int i = 0; i < block.DecodedDataLength; i++)
         {
-            tried.Add(store);
-            return hasProfile || store != X509KeyStorageFlags.UserKeySet
-                ? X509Certificate2.CreateFromPem(_ca.Pem)
-                : throw new CryptographicException();
-        });
-
-        Assert.Equal(expected, tried);
+            byte[] der = Convert.FromBase64String(pem[block.Base64Data]);
+            der[i] ^= 0x05;
+            yield return PemEncoding.WriteString(pem[block.Label], der);
+        }
     }
 
     // Go accepts any certificate of its pool as the end of a chain, and so does etcd.
@@ -94,10 +105,8 @@ public sealed class EtcdClientCredentialsTests : IDisposable
 
     private static string? FaultOfServer(TestCa issuer, EtcdClientCredentials trusting)
     {
-        using X509Certificate2 server = X509Certificate2.CreateFromPem(issuer.Issue("infra0", ["10.0.0.6"]).Certificate);
-        using var chain = new X509Chain { ChainPolicy = CertificateFault.Policy(trusting.Trust, CertificateFault.ServerAuthentication) };
-        chain.Build(server);
-        return CertificateFault.OfServer(server, chain, "10.0.0.6", DateTimeOffset.UtcNow);
+        byte[] der = Pem.Certificates(issuer.Issue("infra0", ["10.0.0.6"]).Certificate)[0];
+        return CertificateFault.OfServer([new(der)], trusting.Trust, "10.0.0.6", DateTimeOffset.UtcNow);
     }
 
     [Fact]

@@ -46,6 +46,9 @@ internal sealed class ScriptedEtcd : IAsyncDisposable
         var certificate = X509Certificate2.CreateFromPem(pem, key);
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
+
+        // Like etcd, accept the scheme http over TLS.
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.AllowAlternateSchemes = true);
         builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;

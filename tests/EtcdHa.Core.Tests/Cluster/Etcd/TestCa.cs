@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
@@ -39,12 +40,12 @@ internal sealed class TestCa : IDisposable
         var usages = new OidCollection();
         if (serverAuth)
         {
-            usages.Add(new Oid(CertificateFault.ServerAuthentication));
+            usages.Add(new Oid(Oids.ServerAuth));
         }
 
         if (clientAuth)
         {
-            usages.Add(new Oid(CertificateFault.ClientAuthentication));
+            usages.Add(new Oid(Oids.ClientAuth));
         }
 
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, false));

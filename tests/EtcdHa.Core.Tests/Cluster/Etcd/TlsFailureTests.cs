@@ -4,6 +4,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Cluster.Etcd;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
@@ -68,7 +71,7 @@ public sealed class TlsFailureTests : IDisposable
     [Theory]
     [InlineData("TLS1.2")]
     [InlineData("TLS1.3")]
-    public async Task A_refusal_by_real_etcd_is_recognized_from_the_records(string version)
+    public async Task A_refusal_by_real_etcd_is_recognized(string version)
     {
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca, size: 1, tlsVersion: version);
         using var otherCa = new TestCa();
@@ -79,77 +82,45 @@ public sealed class TlsFailureTests : IDisposable
             var endpoint = new EtcdEndpoint(new Uri($"https://{cluster.Addresses[0]}:{port}"));
             Assert.True(await EtcdConnection.IsAcceptedAsync(endpoint, own, Token));
             Assert.False(await EtcdConnection.IsAcceptedAsync(endpoint, foreign, Token));
-
-            foreach (EtcdClientCredentials? client in new[] { foreign, null })
-            {
-                await using TlsRecordStream records = await RecordRefusalAsync(endpoint, client);
-
-                Assert.Equal(
-                    version == "TLS1.2" ? (true, false) : (false, true), (records.Alert is not null, records.EndsWithEncryptedAlert));
-                Assert.Equal(TlsFailure.CertificateRefused, Classify(records));
-            }
         }
     }
 
-    // The client answers between the two parts. "16030300010e" is a handshake record.
+    // The requests have the scheme http, for which an HTTP/2 server could hide the client certificate.
+    [Integration]
+    [Fact]
+    public async Task With_authentication_enabled_etcd_takes_the_user_from_the_client_certificate()
+    {
+        await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca, size: 1);
+        await cluster.EtcdctlAsync("user", "add", "root:secret");
+        await cluster.EtcdctlAsync("user", "grant-role", "root", "root");
+        await cluster.EtcdctlAsync("auth", "enable");
+        (string certificate, string key) = _ca.Issue("root");
+        using var root = new EtcdClientCredentials(_ca.Pem, certificate, key);
+        using EtcdClientCredentials other = _ca.Client();
+        using EtcdConnection asRoot = await EtcdConnection.OpenAsync(cluster.Endpoints[0], root, Token);
+        using EtcdConnection asOther = await EtcdConnection.OpenAsync(cluster.Endpoints[0], other, Token);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("key"), Value = ByteString.CopyFrom(new byte[100_000]) };
+
+        await asRoot.Kv.PutAsync(put, cancellationToken: Token);
+        RpcException error = await Assert.ThrowsAsync<RpcException>(() => asOther.Kv.PutAsync(put, cancellationToken: Token).ResponseAsync);
+
+        Assert.Equal(StatusCode.PermissionDenied, error.StatusCode);
+    }
+
     [Theory]
-    [InlineData("485454502f", "", nameof(TlsFailure.NotTls))]
-    [InlineData("1654", "", nameof(TlsFailure.NotTls))]
-    [InlineData("15030300020228", "", nameof(TlsFailure.OtherAlert))]
-    [InlineData("16030300010e", "15030300020228", nameof(TlsFailure.CertificateRefused))]
-    [InlineData("16030300010e", "1503030002022a", nameof(TlsFailure.CertificateRefused))]
-    [InlineData("16030300010e", "16030300001503030002022a", nameof(TlsFailure.CertificateRefused))]
-    [InlineData("16030300010e", "15030300020250", nameof(TlsFailure.OtherAlert))]
-    [InlineData("16030300010e", "15030300020100", nameof(TlsFailure.ClosedAfterCertificate))]
-    [InlineData("16030300010e", "170303001300000000000000000000000000000000000000", nameof(TlsFailure.CertificateRefused))]
-    [InlineData("16030300010e", "17030300140000000000000000000000000000000000000000", nameof(TlsFailure.Local))]
-    [InlineData("16030300071503030002022a", "", nameof(TlsFailure.Local))]
-    public async Task The_cause_depends_on_the_records_and_not_on_how_they_are_split(string first, string second, string expected)
+    [InlineData("485454502f", nameof(TlsFailure.NotTls))]
+    [InlineData("15030300020228", nameof(TlsFailure.OtherAlert))]
+    [InlineData("15030300020250", nameof(TlsFailure.OtherAlert))]
+    [InlineData("15030300020100", nameof(TlsFailure.Closed))]
+    public async Task An_answer_before_the_request_for_a_certificate_is_not_a_refused_certificate(string answer, string expected)
     {
-        foreach (int size in new[] { 1, 3, 100 })
-        {
-            using var wire = new MemoryStream();
-            await using var records = new TlsRecordStream(wire);
-            await ReceiveAsync(first);
-            await records.WriteAsync(new byte[] { 22 }, Token);
-            await ReceiveAsync(second);
+        await using TestListener server = Answering(Convert.FromHexString(answer));
+        using EtcdClientCredentials client = _ca.Client();
 
-            Assert.Equal(expected, Classify(records).ToString());
+        EtcdConnectionException error = await Assert.ThrowsAsync<EtcdConnectionException>(
+            () => EtcdConnection.IsAcceptedAsync(Endpoint(server), client, Token));
 
-            async Task ReceiveAsync(string hex)
-            {
-                wire.SetLength(0);
-                wire.Write(Convert.FromHexString(hex));
-                wire.Position = 0;
-                while (wire.Position < wire.Length)
-                {
-                    _ = await records.ReadAsync(new byte[size], Token);
-                }
-            }
-        }
-    }
-
-    private static TlsFailure? Classify(TlsRecordStream records)
-        => ConnectionFault.OfTls(new AuthenticationException("a text that no library has"), records, null, DateTimeOffset.UtcNow).Tls;
-
-    private async Task<TlsRecordStream> RecordRefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials? client)
-    {
-        using EtcdClientCredentials trusting = _ca.Client();
-        var records = new TlsRecordStream(await EtcdConnection.DialAsync(endpoint, Token));
-        await using var tls = new SslStream(records, leaveInnerStreamOpen: true);
-        var options = new SslClientAuthenticationOptions
-        {
-            TargetHost = endpoint.Host,
-            ClientCertificateContext = client?.ClientCertificate,
-            CertificateChainPolicy = CertificateFault.Policy(trusting.Trust, CertificateFault.ServerAuthentication),
-            AllowTlsResume = false,
-        };
-        await Assert.ThrowsAnyAsync<Exception>(async () =>
-        {
-            await tls.AuthenticateAsClientAsync(options, Token);
-            await tls.ReadExactlyAsync(new byte[1], Token);
-        });
-        return records;
+        Assert.Equal(expected, error.Tls.ToString());
     }
 
     private static EtcdEndpoint Endpoint(TestListener server) => new(new Uri($"https://127.0.0.1:{server.Address.Port}"));

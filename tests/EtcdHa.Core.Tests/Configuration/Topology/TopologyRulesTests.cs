@@ -439,17 +439,6 @@ public sealed class TopologyRulesTests
     public void A_token_that_would_need_quoting_is_refused(string token) =>
         Refused(t => t with { InitialClusterToken = token }, "InitialClusterTokenInvalid");
 
-    [Theory]
-    [InlineData("TLS1.2", 0)]
-    [InlineData("TLS1.3", 1)]
-    public void Requiring_TLS_1_3_causes_a_warning(string version, int warnings)
-    {
-        EtcdTopology topology = Samples.Guide() with { InitialClusterToken = "token" };
-
-        Assert.Equal(warnings, TopologyRules.Validate(topology with { ExtraArgs = [new("tls-min-version", version)] }).Warnings.Count);
-        Assert.Equal(warnings, TopologyRules.Validate(topology with { ExtraEnvs = [new("ETCD_TLS_MIN_VERSION", version)] }).Warnings.Count);
-    }
-
     [Fact]
     public void An_omitted_token_causes_a_warning_unless_it_will_be_generated()
     {
