@@ -84,7 +84,7 @@ public class ImportTests
     }
 
     [Fact]
-    public void Every_dependency_of_the_core_is_shipped_or_is_part_of_the_runtime()
+    public void Every_dependency_of_the_core_is_shipped_or_is_part_of_the_runtime_unless_only_banned_APIs_need_it()
     {
         string framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         string[] missing =
@@ -95,6 +95,15 @@ public class ImportTests
                     .Any(folder => File.Exists(Path.Combine(folder, reference.Name + ".dll"))))
                 .Select(reference => $"{reference.File} -> {reference.Name}"),
         ];
-        Assert.Empty(missing);
+
+        // Before you add a reference, ban the APIs that need it in src/BannedSymbols.txt.
+        string[] omitted =
+        [
+            "JsonPointer.Net.dll -> Humanizer",
+            "Microsoft.Extensions.Logging.Abstractions.dll -> Microsoft.Extensions.DependencyInjection.Abstractions",
+            "dotnet-etcd.dll -> Microsoft.Extensions.DependencyInjection",
+            "dotnet-etcd.dll -> Microsoft.Extensions.DependencyInjection.Abstractions",
+        ];
+        Assert.Equal(omitted, missing.Order(StringComparer.Ordinal));
     }
 }
