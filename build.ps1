@@ -210,17 +210,19 @@ function Add-ReadyToRun {
 
 # Packages the built module. The package is a copy of bin/, so the tests that load bin/ run the same files.
 function New-Package {
+    Remove-Item "$root/output/EtcdHa.*.nupkg" -ErrorAction Ignore
     Add-ReadyToRun
     $target = "$root/output/EtcdHa/$version"
     if (Test-Path $target) { Remove-Item $target -Recurse -ProgressAction SilentlyContinue }
     $null = New-Item -ItemType Directory $target
-    Copy-Item "$root/EtcdHa.psd1", "$root/bin", "$root/en-US" $target -Recurse -ProgressAction SilentlyContinue
+    Copy-Item "$root/EtcdHa.psd1", "$root/bin", "$root/en-US", "$root/examples" $target -Recurse -ProgressAction SilentlyContinue
     Copy-Item "$root/src/ClusterTests" "$target/Tests" -Recurse
+    if (Test-Path "$root/LICENSE") { Copy-Item "$root/LICENSE" $target }
+    & "$root/src/ThirdParty/Write-Notices.ps1" -Module $target
 
     # The release notes are the first section of the changelog.
     $notes = ((Get-Content "$root/CHANGELOG.md" -Raw) -split '(?m)^## ')[1] -replace "'", "''"
     (Get-Content "$target/EtcdHa.psd1" -Raw) -replace "ReleaseNotes = ''", { "ReleaseNotes = '$notes'" } | Set-Content "$target/EtcdHa.psd1" -NoNewline
-    Remove-Item "$root/output/EtcdHa.*.nupkg"
     Compress-PSResource $target "$root/output"
     $package = Get-Item "$root/output/EtcdHa.$version.nupkg"
     Write-Host ("Packaged $target and $($package.Name) ({0:0.0} MB)" -f ($package.Length / 1MB))

@@ -31,6 +31,7 @@ param(
 )
 
 $ErrorActionPreference = 'Stop'
+if (-not (Get-Command Import-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
 $topology = Import-EtcdTopology -Path $TopologyPath
 
 # Prints what a step did, such as "Created (3)".

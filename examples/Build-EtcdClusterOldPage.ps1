@@ -34,6 +34,7 @@ param(
 )
 
 $ErrorActionPreference = 'Stop'
+if (-not (Get-Command Import-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
 $topology = Import-EtcdTopology -Path $TopologyPath
 
 # Configure the kubelet as the service manager for etcd. These versions use flags instead of a configuration file.

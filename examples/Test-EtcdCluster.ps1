@@ -26,6 +26,7 @@ param(
 )
 
 $ErrorActionPreference = 'Stop'
+if (-not (Get-Command Import-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
 $topology = Import-EtcdTopology -Path $TopologyPath
 
 $health = $topology | Test-EtcdClusterHealth -StagingPath $StagingPath -ThroughSsh
