@@ -54,10 +54,9 @@ internal sealed class CmdletHelp
             [.. example.Elements("para").Select(XmlComments.Paragraph)])),
     ];
 
-    /// <summary>The related links. <c>Get-Help -Online</c> opens the first link.</summary>
     public IReadOnlyList<Link> Links =>
     [
-        Group.Online,
+        Group.Background,
         .. (_comment?.Elements("seealso") ?? []).Select(link => new Link(XmlComments.Paragraph(link), link.Attribute("href")?.Value ?? "")),
         .. Group.PagesIn(_docs).Select(page => page.Topic).OfType<string>().Union(CommonTopics).Select(topic => new Link(topic, "")),
     ];

@@ -55,10 +55,13 @@ internal static class MamlWriter
         new XElement(Command + "inputTypes", help.Inputs.Select(type => TypeElement("inputType", type))),
         new XElement(Command + "returnValues", help.Outputs.Select(type => TypeElement("returnValue", type))),
         new XElement(Command + "examples", help.Examples.Select(Example)),
-        new XElement(Command + "relatedLinks", help.Links.Select(link => new XElement(
-            Maml + "navigationLink",
-            new XElement(Maml + "linkText", link.Text),
-            new XElement(Maml + "uri", link.Address)))));
+        new XElement(Command + "relatedLinks", help.Links.Select(RelatedLink)));
+
+    // Get-Help -Online opens the first uri as the cmdlet's own page, and EtcdHa has no public site. An address is therefore only text.
+    private static XElement RelatedLink(CmdletHelp.Link link) => new(
+        Maml + "navigationLink",
+        new XElement(Maml + "linkText", link.Address.Length > 0 ? $"{link.Text}: {link.Address}" : link.Text),
+        new XElement(Maml + "uri", ""));
 
     private static XElement Parameter(CmdletHelp.Parameter parameter, bool inSyntax)
     {

@@ -3,10 +3,9 @@ namespace EtcdHa.HelpBuilder;
 /// <summary>A group of cmdlets in the help that all serve one operator task. Every new cmdlet must be added to one of the groups.</summary>
 /// <param name="Title">The heading in the cmdlet index.</param>
 /// <param name="Pages">The pages to which the help of each cmdlet in the group links.</param>
-/// <param name="Online">The page of the etcd or Kubernetes documentation that <c>Get-Help -Online</c> opens. EtcdHa has no public site of
-/// its own yet.</param>
+/// <param name="Background">A page of another project's documentation on the same task.</param>
 /// <param name="Cmdlets">The cmdlets, in the order of the index.</param>
-internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link Online, string[] Cmdlets)
+internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link Background, string[] Cmdlets)
 {
     private const string Etcd = "https://etcd.io/docs/v3.6/";
     private const string Kubernetes = "https://kubernetes.io/docs/";
@@ -67,7 +66,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link O
             ["Get-EtcdCertificate", "Update-EtcdCertificate", "New-EtcdCertificateRequest", "Import-EtcdCertificate"]),
         new(
             "Rotate or import the CA",
-            ["docs/runbooks/rotate-ca.md"],
+            ["docs/runbooks/rotate-ca.md", "docs/runbooks/secrets.md"],
             new("etcd transport security model", Etcd + "op-guide/security/"),
             ["Update-EtcdCertificateAuthority", "Import-EtcdCertificateAuthority"]),
         new(

@@ -99,8 +99,18 @@ public sealed partial class HelpTests : IDisposable
         Assert.Equal("ComputerName", Text(parameters["HostName"], "aliases"));
         Assert.Equal("0", Text(parameters["HostName"], "position"));
         Assert.Equal("True (ByValue, ByPropertyName)", Text(parameters["HostName"], "pipelineInput"));
-        Assert.Equal("https://man.openbsd.org/ssh_config", Text(Items(Property(help, "relatedLinks"), "navigationLink")[0], "uri"));
+        Assert.Equal(
+            "OpenSSH client configuration: https://man.openbsd.org/ssh_config",
+            Text(Items(Property(help, "relatedLinks"), "navigationLink")[0], "linkText"));
     }
+
+    [Fact]
+    public void No_cmdlet_has_an_address_that_Get_Help_Online_would_open() => Assert.All(Cmdlets(), cmdlet =>
+    {
+        Assert.Empty(cmdlet.ImplementingType.GetCustomAttributes(typeof(CmdletAttribute), inherit: false)
+            .Cast<CmdletAttribute>().Single().HelpUri);
+        Assert.All(Items(Property(Help(cmdlet.Name), "relatedLinks"), "navigationLink"), link => Assert.Empty(Text(link, "uri")));
+    });
 
     [Fact]
     public void Related_links_name_the_runbook() => Assert.Contains(
