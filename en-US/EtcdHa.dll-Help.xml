@@ -537,8 +537,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd runtime reconfiguration</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+        <maml:linkText>etcd runtime reconfiguration: https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
@@ -1165,8 +1165,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -1872,8 +1872,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd maintenance</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
+        <maml:linkText>etcd maintenance: https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
@@ -2367,8 +2367,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+        <maml:linkText>Monitoring etcd: https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
@@ -2935,8 +2935,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -3527,8 +3527,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+        <maml:linkText>Creating Highly Available Clusters with kubeadm: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Install</maml:linkText>
@@ -3959,8 +3959,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -4302,8 +4302,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+        <maml:linkText>Monitoring etcd: https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
@@ -4545,8 +4545,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>kubeadm configuration</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
+        <maml:linkText>kubeadm configuration: https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
@@ -4720,8 +4720,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+        <maml:linkText>Monitoring etcd: https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
@@ -4832,8 +4832,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -5089,8 +5089,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -5633,8 +5633,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Certificate Management with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+        <maml:linkText>Certificate Management with kubeadm: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
@@ -6145,8 +6145,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+        <maml:linkText>Monitoring etcd: https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
@@ -6457,8 +6457,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>kubeadm configuration</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
+        <maml:linkText>kubeadm configuration: https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
@@ -6778,8 +6778,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+        <maml:linkText>Monitoring etcd: https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
@@ -6976,8 +6976,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>kubeadm configuration</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
+        <maml:linkText>kubeadm configuration: https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
@@ -7319,8 +7319,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Install</maml:linkText>
@@ -7612,8 +7612,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd disaster recovery</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/recovery/</maml:uri>
+        <maml:linkText>etcd disaster recovery: https://etcd.io/docs/v3.6/op-guide/recovery/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
@@ -7970,8 +7970,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Operations</maml:linkText>
@@ -8163,8 +8163,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>OpenSSH client configuration</maml:linkText>
-        <maml:uri>https://man.openbsd.org/ssh_config</maml:uri>
+        <maml:linkText>OpenSSH client configuration: https://man.openbsd.org/ssh_config</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Ssh</maml:linkText>
@@ -8613,8 +8613,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Certificate Management with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+        <maml:linkText>Certificate Management with kubeadm: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
@@ -8645,7 +8645,7 @@
     </command:details>
     <maml:description>
       <maml:para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private key must match the certificate. kubeadm does not check these requirements.</maml:para>
-      <maml:para>If you omit -KeyPath, the CA is treated as an external CA. You must then have the members' certificates signed outside EtcdHa.</maml:para>
+      <maml:para>If you omit -KeyPath and -Key, the CA is treated as an external CA. You must then have the members' certificates signed outside EtcdHa.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -8732,6 +8732,90 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
       </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Import-EtcdCertificateAuthority</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="Path, CaPath">
+          <maml:name>CertificatePath</maml:name>
+          <maml:description>
+            <maml:para>The path of the CA certificate, in PEM format.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Key</maml:name>
+          <maml:description>
+            <maml:para>The text of the CA's key file, for example from Get-Secret. The key is written to the staging folder. See about_EtcdHa_Secrets.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology to pass on to the next cmdlet in the pipeline.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ReplaceCa</maml:name>
+          <maml:description>
+            <maml:para>Replaces the CA in the staging folder if that CA differs from the one that you import.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
     </command:syntax>
     <command:parameters>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="Path, CaPath">
@@ -8754,6 +8838,18 @@
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
           <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Key</maml:name>
+        <maml:description>
+          <maml:para>The text of the CA's key file, for example from Get-Secret. The key is written to the staging folder. See about_EtcdHa_Secrets.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -8853,11 +8949,15 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd transport security model</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/security/</maml:uri>
+        <maml:linkText>etcd transport security model: https://etcd.io/docs/v3.6/op-guide/security/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_RotateCa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Secrets</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -9559,8 +9659,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
@@ -9740,8 +9840,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
@@ -9882,8 +9982,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>kubeadm configuration</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
+        <maml:linkText>kubeadm configuration: https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
@@ -10388,8 +10488,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Install</maml:linkText>
@@ -10772,8 +10872,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -11211,8 +11311,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -11702,8 +11802,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -12020,8 +12120,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+        <maml:linkText>Monitoring etcd: https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
@@ -12611,8 +12711,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
@@ -12957,8 +13057,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd failure modes</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+        <maml:linkText>etcd failure modes: https://etcd.io/docs/v3.6/op-guide/failures/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
@@ -13127,8 +13227,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -13360,8 +13460,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Certificate Management with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+        <maml:linkText>Certificate Management with kubeadm: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
@@ -13598,8 +13698,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -14043,8 +14143,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+        <maml:linkText>Creating Highly Available Clusters with kubeadm: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Install</maml:linkText>
@@ -14416,8 +14516,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -14787,8 +14887,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>kubeadm configuration</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
+        <maml:linkText>kubeadm configuration: https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
@@ -15361,8 +15461,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>OpenSSH client configuration</maml:linkText>
-        <maml:uri>https://man.openbsd.org/ssh_config</maml:uri>
+        <maml:linkText>OpenSSH client configuration: https://man.openbsd.org/ssh_config</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Ssh</maml:linkText>
@@ -15576,8 +15676,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -17159,8 +17259,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>kubeadm configuration</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
+        <maml:linkText>kubeadm configuration: https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
@@ -17662,8 +17762,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd maintenance</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
+        <maml:linkText>etcd maintenance: https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
@@ -17834,8 +17934,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -18426,8 +18526,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -18706,8 +18806,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -19289,8 +19389,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd runtime reconfiguration</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+        <maml:linkText>etcd runtime reconfiguration: https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
@@ -19573,8 +19673,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>kubeadm configuration</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:uri>
+        <maml:linkText>kubeadm configuration: https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Concepts</maml:linkText>
@@ -20107,8 +20207,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd runtime reconfiguration</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+        <maml:linkText>etcd runtime reconfiguration: https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
@@ -20517,8 +20617,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd failure modes</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+        <maml:linkText>etcd failure modes: https://etcd.io/docs/v3.6/op-guide/failures/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
@@ -23421,8 +23521,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd disaster recovery</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/recovery/</maml:uri>
+        <maml:linkText>etcd disaster recovery: https://etcd.io/docs/v3.6/op-guide/recovery/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
@@ -24097,8 +24197,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd runtime reconfiguration</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+        <maml:linkText>etcd runtime reconfiguration: https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
@@ -24476,8 +24576,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd failure modes</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+        <maml:linkText>etcd failure modes: https://etcd.io/docs/v3.6/op-guide/failures/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
@@ -24875,8 +24975,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd failure modes</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+        <maml:linkText>etcd failure modes: https://etcd.io/docs/v3.6/op-guide/failures/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
@@ -25576,8 +25676,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+        <maml:linkText>Monitoring etcd: https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
@@ -26062,8 +26162,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+        <maml:linkText>Creating Highly Available Clusters with kubeadm: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Install</maml:linkText>
@@ -26642,8 +26742,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Install</maml:linkText>
@@ -27097,8 +27197,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:uri>
+        <maml:linkText>Set up a High Availability etcd Cluster with kubeadm: Setting up the cluster: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/#setting-up-the-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
@@ -27573,8 +27673,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd failure modes</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+        <maml:linkText>etcd failure modes: https://etcd.io/docs/v3.6/op-guide/failures/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
@@ -28331,8 +28431,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -28704,8 +28804,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Operations</maml:linkText>
@@ -29112,8 +29212,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Operations</maml:linkText>
@@ -29485,8 +29585,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
+        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Operations</maml:linkText>
@@ -29678,8 +29778,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -29996,8 +30096,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Backing up an etcd cluster</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+        <maml:linkText>Backing up an etcd cluster: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Backup</maml:linkText>
@@ -30506,8 +30606,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Certificate Management with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+        <maml:linkText>Certificate Management with kubeadm: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
@@ -31170,11 +31270,15 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>etcd transport security model</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/security/</maml:uri>
+        <maml:linkText>etcd transport security model: https://etcd.io/docs/v3.6/op-guide/security/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_RotateCa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Secrets</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -32122,8 +32226,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Upgrading etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/upgrades/</maml:uri>
+        <maml:linkText>Upgrading etcd: https://etcd.io/docs/v3.6/upgrades/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_UpgradeRollback</maml:linkText>
@@ -32543,8 +32647,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
-        <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+        <maml:linkText>Creating Highly Available Clusters with kubeadm: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Install</maml:linkText>

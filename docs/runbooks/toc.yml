@@ -20,6 +20,7 @@
 - href: rescue-stacked.md
 - href: migrate.md
 - href: unattended-jobs.md
+- href: secrets.md
 - name: Background
 - href: ../concepts.md
 - href: ../guarantees.md

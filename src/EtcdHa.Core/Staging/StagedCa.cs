@@ -63,9 +63,15 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// <exception cref="EtcdCertificateException">The certificate is not a valid CA, or the file cannot be read
     /// (<c>CertificateFileUnreadable</c>), or the staging folder already has a different CA (<c>CaAlreadyExists</c>).</exception>
     public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force)
+        => Import(certificatePath, keyPath is null ? null : ReadImportFile(keyPath), keyPath, now, force);
+
+    /// <summary>Imports an existing CA whose key is in memory.</summary>
+    /// <param name="keyPem">Is overwritten with zeros.</param>
+    /// <param name="keySource">How errors refer to the key.</param>
+    public EtcdCertificateAuthority Import(string certificatePath, byte[]? keyPem, string? keySource, DateTimeOffset now, bool force)
     {
-        using PrivateKey? key = StagingFolder.ParseKey(keyPath is null ? null : ReadImportFile(keyPath), out CertificateKey? publicHalf);
-        string certificates = ReadCertificates(certificatePath, keyPath, publicHalf, now);
+        using PrivateKey? key = StagingFolder.ParseKey(keyPem, out CertificateKey? publicHalf);
+        string certificates = ReadCertificates(certificatePath, keySource, publicHalf, now);
 
         string? oldCertificate = _files.ReadText(_certificatePath);
         using PrivateKey? oldKey = folder.ReadKey(_keyPath, out CertificateKey? oldPublicHalf);
@@ -90,7 +96,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         return Describe(new Pair(certificates, keepOldKey || key is not null), status);
     }
 
-    /// <summary>Validates the files for <see cref="Import"/> without writing anything.</summary>
+    /// <summary>Validates the files for an import without writing anything.</summary>
     /// <returns>The certificates, in PEM format.</returns>
     public static string RequireImportable(string certificatePath, string keyPath, DateTimeOffset now)
     {

@@ -1,5 +1,7 @@
+using System.Security;
 using EtcdHa.Completion;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -9,18 +11,21 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private
 /// key must match the certificate. kubeadm does not check these requirements.</para>
-/// <para>If you omit -KeyPath, the CA is treated as an external CA. You must then have the members' certificates signed outside
-/// EtcdHa.</para>
+/// <para>If you omit -KeyPath and -Key, the CA is treated as an external CA. You must then have the members' certificates signed
+/// outside EtcdHa.</para>
 /// </remarks>
 /// <example>
 /// <summary>Use your own CA</summary>
 /// <code>Import-EtcdCertificateAuthority -CertificatePath ./ca.crt -KeyPath ./ca.key -StagingPath ./etcd-staging</code>
 /// <para>Copies the files into the staging folder. The originals are kept.</para>
 /// </example>
-[Cmdlet(VerbsData.Import, "EtcdCertificateAuthority", SupportsShouldProcess = true)]
+[Cmdlet(VerbsData.Import, "EtcdCertificateAuthority", SupportsShouldProcess = true, DefaultParameterSetName = FromFile)]
 [OutputType(typeof(EtcdCertificateAuthority))]
 public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
 {
+    private const string FromFile = "KeyPath";
+    private const string FromSecret = "Key";
+
     private readonly HashSet<string> _seen = [];
 
     /// <summary>The path of the CA certificate, in PEM format.</summary>
@@ -28,8 +33,14 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
     public string CertificatePath { get; set; } = "";
 
     /// <summary>The path of the CA's unencrypted private key, in PEM format (PKCS#1, SEC1 or PKCS#8).</summary>
-    [Parameter(Position = 1), ValidateNotNullOrEmpty]
+    [Parameter(Position = 1, ParameterSetName = FromFile), ValidateNotNullOrEmpty]
     public string? KeyPath { get; set; }
+
+    /// <summary>
+    /// The text of the CA's key file, for example from Get-Secret. The key is written to the staging folder. See about_EtcdHa_Secrets.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = FromSecret)]
+    public SecureString? Key { get; set; }
 
     /// <summary>
     /// The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology
@@ -59,8 +70,10 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
             // The previous cmdlet in the pipeline may send one object per member. Import the CA only once per staging folder.
             if (_seen.Add(staging) && this.ConfirmChange(staging, $"Import the certificate authority {certificate}"))
             {
-                EtcdCertificateAuthority ca = new StagingFolder(staging).Ca.Import(
-                    certificate, FilePaths.NewOrNull(this, KeyPath), DateTimeOffset.UtcNow, ReplaceCa);
+                StagedCa staged = new StagingFolder(staging).Ca;
+                EtcdCertificateAuthority ca = Key is null
+                    ? staged.Import(certificate, FilePaths.NewOrNull(this, KeyPath), DateTimeOffset.UtcNow, ReplaceCa)
+                    : staged.Import(certificate, SecretText.Utf8(Key), "the value of -Key", DateTimeOffset.UtcNow, ReplaceCa);
                 WriteVerbose($"{ca.Path}: {ca.Status}");
                 WriteObject(ca with { Topology = Topology });
             }

@@ -45,6 +45,46 @@ public sealed class CertificateRunbookTests(OwnClusters clusters) : RunbookTest(
         RequireApiServerUses(Members);
     }
 
+    [LabTheory]
+    [InlineData("")]
+    [InlineData("-ExcludeCaKey")]
+    public void Keep_the_CA_key_and_the_sudo_password_in_a_vault(string parameters)
+    {
+        Install("-ImageTag 3.5.30-0 " + parameters);
+        ExpireIn(days: 7);
+        string[] secrets = [.. Secrets.OfKeys(Workstation.Staging + "/pki"), .. Secrets.OfPassword(LabEnvironment.OperatorPassword)];
+
+        // The user operator needs a password for sudo.
+        string topology = File.ReadAllText(Workstation.TopologyFile);
+        File.WriteAllText(Workstation.TopologyFile, topology.Replace("ubuntu", "operator", StringComparison.Ordinal));
+        RequireRenewalFails("SudoPasswordRequired");
+
+        // The lab cannot install SecretManagement.
+        Workstation.Session.Set("typedPassword", LabEnvironment.OperatorPassword);
+        Succeed("""
+            $vault = @{}
+            function Set-Secret([string] $Name, [securestring] $SecureStringSecret) { $vault[$Name] = $SecureStringSecret.Copy() }
+            function Get-Secret([string] $Name) { $vault[$Name].Copy() }
+            function Read-Host { ConvertTo-SecureString $typedPassword -AsPlainText }
+            """);
+        using RunbookRun runbook = Open("secrets.md");
+
+        string printed = runbook.RunUntil("the CA key is only in the vault");
+        RequireRenewalFails("CaKeyMissing");
+
+        printed += runbook.RunToEnd();
+        RequireRenewed();
+        Secrets.RequireAbsent("The output", printed, secrets);
+        Assert.All(
+            Directory.GetFiles(Workstation.Folder, "*", SearchOption.AllDirectories),
+            file => Secrets.RequireAbsent(file, File.ReadAllText(file), secrets));
+
+        void RequireRenewalFails(string errorId) => Assert.StartsWith(
+            errorId + ",",
+            Succeed("try { Update-EtcdCertificate ./etcd.yaml -ErrorAction Stop } catch { $_.FullyQualifiedErrorId }").Text(),
+            StringComparison.Ordinal);
+    }
+
     // Changes the dates of every leaf certificate: in the staging folder, on the members and on the control plane host.
     private void ExpireIn(int days)
     {
