@@ -25,7 +25,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     /// the staging folder also causes an exception of this type.</exception>
     public IReadOnlyList<EtcdMemberCertificate> Import(IReadOnlyCollection<EtcdMember> members, bool force)
     {
-        string ca = folder.Ca.ReadPair(now).CertificatePem;
+        string ca = folder.Ca.ReadPair(topology, now).CertificatePem;
         string text = Encoding.UTF8.GetString(StagedCa.ReadImportFile(path));
         string[] all = [.. Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))];
         if (all.Length == 0)
@@ -41,7 +41,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         {
             if (request is null)
             {
-                RefuseUnlessCa(pem);
+                RefuseUnlessCa(pem, ca);
             }
             else if (members.Contains(request.Member))
             {
@@ -92,7 +92,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         return new(certificate, topology, member, folder.Path);
     }
 
-    private void RefuseUnlessCa(string pem)
+    private void RefuseUnlessCa(string pem, string ca)
     {
         if (CertificateDocument.TryRead(pem, out string? problem) is not { } certificate)
         {
@@ -102,6 +102,13 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         if (!certificate.Extensions.IsCa)
         {
             throw NotRequested(pem);
+        }
+
+        bool isTrusted = CertificateDocument.ReadAll(ca).Any(trusted => trusted?.Sha256 == certificate.Sha256);
+        if (!isTrusted && GoCertificateRules.Problems([certificate], isCaFile: true) is [var first, ..])
+        {
+            throw new EtcdCertificateException(
+                EtcdError.CertificateFileInvalid, path, $"it has the CA certificate '{certificate.Subject}', and {first}");
         }
     }
 

@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Staging;
 /// <summary>
 /// The etcd CA in a staging folder. kubeadm would use invalid CA files without a warning, but this class rejects them with one of these
 /// errors: <c>CertificateNotCa</c>, <c>CertificateKeyMismatch</c>, <c>CertificateKeyUnreadable</c>, <c>CertificateExpired</c>,
-/// <c>CertificateNotYetValid</c>, <c>CertificateUnreadable</c>, <c>KeyAlgorithmUnsupported</c>, <c>CaCertificateMissing</c>.
+/// <c>CertificateNotYetValid</c>, <c>CertificateUnreadable</c>, <c>CertificateUnsupported</c>, <c>KeyAlgorithmUnsupported</c>,
+/// <c>CaCertificateMissing</c>.
 /// </summary>
 /// <param name="name">The file name of the CA certificate and key, without extension. Only a CA rotation (<see cref="StagedRotation"/>)
 /// passes a name other than the default.</param>
@@ -31,7 +32,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     {
         cancellationToken.ThrowIfCancellationRequested();
         rules ??= KubeadmCertificateRules.Of(topology);
-        if (FindPair(now) is { } existing)
+        if (FindPair(now, isInUse: topology.ClusterId is not null) is { } existing)
         {
             _files.Protect(_keyPath);
             return Describe(existing, EtcdChange.Unchanged) with { Topology = topology };
@@ -60,18 +61,20 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// if no key is given.</param>
     /// <param name="keyPath">An unencrypted RSA or ECDSA key in PEM format; null to keep the key out of the staging folder.</param>
     /// <param name="force">Whether to replace a different CA. Its key is deleted if <paramref name="keyPath"/> is null.</param>
+    /// <param name="isInUse">See <see cref="CertificateChecks.CheckCa"/>.</param>
     /// <exception cref="EtcdCertificateException">The certificate is not a valid CA, or the file cannot be read
     /// (<c>CertificateFileUnreadable</c>), or the staging folder already has a different CA (<c>CaAlreadyExists</c>).</exception>
-    public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force)
-        => Import(certificatePath, keyPath is null ? null : ReadImportFile(keyPath), keyPath, now, force);
+    public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force, bool isInUse = false)
+        => Import(certificatePath, keyPath is null ? null : ReadImportFile(keyPath), keyPath, now, force, isInUse);
 
     /// <summary>Imports an existing CA whose key is in memory.</summary>
     /// <param name="keyPem">Is overwritten with zeros.</param>
     /// <param name="keySource">How errors refer to the key.</param>
-    public EtcdCertificateAuthority Import(string certificatePath, byte[]? keyPem, string? keySource, DateTimeOffset now, bool force)
+    public EtcdCertificateAuthority Import(
+        string certificatePath, byte[]? keyPem, string? keySource, DateTimeOffset now, bool force, bool isInUse = false)
     {
         using PrivateKey? key = StagingFolder.ParseKey(keyPem, out CertificateKey? publicHalf);
-        string certificates = ReadCertificates(certificatePath, keySource, publicHalf, now);
+        string certificates = ReadCertificates(certificatePath, keySource, publicHalf, now, isInUse);
 
         string? oldCertificate = _files.ReadText(_certificatePath);
         using PrivateKey? oldKey = folder.ReadKey(_keyPath, out CertificateKey? oldPublicHalf);
@@ -96,16 +99,16 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         return Describe(new Pair(certificates, keepOldKey || key is not null), status);
     }
 
-    /// <summary>Validates the files for an import without writing anything.</summary>
+    /// <summary>Validates the files of a cluster's own CA for an import without writing anything.</summary>
     /// <returns>The certificates, in PEM format.</returns>
     public static string RequireImportable(string certificatePath, string keyPath, DateTimeOffset now)
     {
         using PrivateKey? key = StagingFolder.ParseKey(ReadImportFile(keyPath), out CertificateKey? publicHalf);
-        return ReadCertificates(certificatePath, keyPath, publicHalf, now);
+        return ReadCertificates(certificatePath, keyPath, publicHalf, now, isInUse: true);
     }
 
     /// <summary>Loads the CA for signing. Returns null if the CA key is not in the staging folder.</summary>
-    /// <exception cref="CryptographicException">The CA cannot be read. Call <see cref="ReadPair"/> first to validate the CA.</exception>
+    /// <exception cref="CryptographicException">The CA cannot be read. Call <c>ReadPair</c> first to validate the CA.</exception>
     public IssuingCa? Issuer()
     {
         if (_files.ReadText(_certificatePath) is not { } certificate || _files.Read(_keyPath) is not { } key)
@@ -123,11 +126,17 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         }
     }
 
-    internal Pair ReadPair(DateTimeOffset now)
-        => FindPair(now)
-            ?? throw new EtcdCertificateException(EtcdError.CaNotFound, _certificatePath);
+    /// <summary>Reads the CA of an existing cluster.</summary>
+    internal Pair ReadPair(DateTimeOffset now) => FindPair(now, isInUse: true) ?? throw NotFound();
 
-    private Pair? FindPair(DateTimeOffset now)
+    /// <summary>Reads the CA of a cluster that may not be installed yet. The rules for such a cluster are stricter.</summary>
+    internal Pair ReadPair(EtcdTopology topology, DateTimeOffset now)
+        => FindPair(now, isInUse: topology.ClusterId is not null || new StagedRotation(folder).CurrentPhase is not null)
+            ?? throw NotFound();
+
+    private EtcdCertificateException NotFound() => new(EtcdError.CaNotFound, _certificatePath);
+
+    private Pair? FindPair(DateTimeOffset now, bool isInUse)
     {
         string? certificate = _files.ReadText(_certificatePath);
         CertificateKey? key = folder.ReadPublicKey(_keyPath);
@@ -141,7 +150,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             return null;
         }
 
-        Refuse(CertificateChecks.CheckCa(certificate, key, now), _certificatePath, _keyPath);
+        Refuse(CertificateChecks.CheckCa(certificate, key, now, isInUse), _certificatePath, _keyPath);
         return new Pair(certificate, key is not null);
     }
 
@@ -198,12 +207,12 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     }
 
     // Reads and validates a CA file. The certificate of the key comes first in the result.
-    private static string ReadCertificates(string certificatePath, string? keyPath, CertificateKey? key, DateTimeOffset now)
+    private static string ReadCertificates(string certificatePath, string? keyPath, CertificateKey? key, DateTimeOffset now, bool isInUse)
     {
         string text = Encoding.UTF8.GetString(ReadImportFile(certificatePath));
         string certificates = string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))
             .OrderByDescending(pem => key is not null && CertificateChecks.IsKeyOf(pem, key)));
-        Refuse(CertificateChecks.CheckCa(certificates, key, now), certificatePath, keyPath);
+        Refuse(CertificateChecks.CheckCa(certificates, key, now, isInUse), certificatePath, keyPath);
         return certificates;
     }
 

@@ -53,7 +53,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             return [KubeadmCertificates.CaName, .. KubeadmCertificates.LeafNames];
         }
 
-        StagedCa.Pair ca = folder.Ca.ReadPair(now);
+        StagedCa.Pair ca = folder.Ca.ReadPair(topology, now);
         Leaf[] leaves = Inspect(ca);
         RefuseFindings(ca, leaves);
         RequirePermitted(ca, leaves.Where(leaf => !leaf.IsValid));
@@ -71,7 +71,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
     public void RequireSigner()
     {
-        StagedCa.Pair ca = folder.Ca.ReadPair(now);
+        StagedCa.Pair ca = folder.Ca.ReadPair(topology, now);
         Leaf[] toIssue = [.. Inspect(ca, keysMayBeOnHost: false).Where(leaf => !leaf.IsValid)];
         RequirePermitted(ca, toIssue);
         if (toIssue.Length == 0)
@@ -87,7 +87,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     }
 
     public bool AreValid
-        => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(now)).All(leaf => leaf.IsValid);
+        => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(topology, now)).All(leaf => leaf.IsValid);
 
     /// <summary>Returns null if a certificate is missing, and throws if one is invalid.</summary>
     /// <param name="imported">The certificates that were just imported. They keep their status, and the others are Unchanged.</param>
@@ -99,7 +99,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             return null;
         }
 
-        StagedCa.Pair ca = folder.Ca.ReadPair(now);
+        StagedCa.Pair ca = folder.Ca.ReadPair(topology, now);
         Leaf[] leaves = Inspect(ca);
         RefuseFindings(ca, leaves);
         Dictionary<string, EtcdChange> changes = imported.GroupBy(c => c.Name).ToDictionary(g => g.Key, g => g.Last().Status);
@@ -111,7 +111,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     private async Task<EtcdCertificateSet> MakeAsync(
         CertificateReplacement replacement, IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
-        StagedCa.Pair ca = folder.Ca.ReadPair(now);
+        StagedCa.Pair ca = folder.Ca.ReadPair(topology, now);
         bool replace = replacement != CertificateReplacement.None;
         Leaf[] leaves = Inspect(ca, keysMayBeOnHost: !replace);
         if (replacement == CertificateReplacement.All)
@@ -219,7 +219,8 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         CertificateKey? compared = keysWereRemoved ? CertificateKey.NotInspected : publicHalf;
         IReadOnlyList<string> findings = pem is null
             ? FindingsOfLoneKey(key, publicHalf)
-            : CertificateChecks.CheckLeaf(pem, compared, ca.CertificatePem, profile, keysWereRemoved ? null : topology.KeyAlgorithm, now);
+            : CertificateChecks.CheckLeaf(
+                pem, compared, ca.CertificatePem, profile, keysWereRemoved ? null : topology.KeyAlgorithm, now, isInUse: keysWereRemoved);
         return new Leaf(profile, pem, publicHalf is not null, findings);
     }
 

@@ -56,10 +56,14 @@ internal static class StagedMember
         string ca = Encoding.UTF8.GetString(files[0].Content.Span);
         string certificate = Encoding.UTF8.GetString(files[1].Content.Span);
         CertificateKey key = CertificateKey.FromPem(files[2].Content.Span);
+
+        // The first phase of a CA rotation copies the old client certificate again.
+        bool isRotating = new StagedRotation(folder).CurrentPhase is not null;
         string[] findings =
         [
-            .. CertificateChecks.CheckCa(ca, null, now).Select(f => $"{files[0].RelativePath}: {f.Text}"),
-            .. CertificateChecks.CheckLeaf(certificate, key, ca, profile, expected: null, now)
+            .. CertificateChecks.CheckCa(ca, null, now, isInUse: isRotating || topology.ClusterId is not null)
+                .Select(f => $"{files[0].RelativePath}: {f.Text}"),
+            .. CertificateChecks.CheckLeaf(certificate, key, ca, profile, expected: null, now, isInUse: isRotating)
                 .Select(text => $"{files[1].RelativePath}: {text}"),
         ];
         if (findings.Length > 0)

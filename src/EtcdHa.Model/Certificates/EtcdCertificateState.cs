@@ -39,6 +39,12 @@ public enum EtcdCertificateState
     /// <summary>The certificate was not signed by the CA that is used to verify it.</summary>
     WrongCa,
 
+    /// <summary>
+    /// Current versions of etcd and the API server reject the certificate or another one in its file, for example because of a negative
+    /// serial number. Older versions may accept it.
+    /// </summary>
+    Unsupported,
+
     /// <summary>The certificate has expired.</summary>
     Expired,
 

@@ -127,6 +127,9 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// <summary>Whether the member accepted the TCP connection, but did not complete the TLS handshake in time.</summary>
     internal bool HasHandshakeTimedOut { get; init; }
 
+    /// <summary>Whether the member refused the client certificate.</summary>
+    internal bool IsClientRefused { get; init; }
+
     /// <summary>Returns the endpoint followed by <c>healthy</c> or the error.</summary>
     public override string ToString() => $"{Endpoint}: {(Healthy ? "healthy" : Error)}";
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using static EtcdHa.EtcdFindingId;
@@ -23,8 +24,7 @@ internal static class CertificateFindings
         Placed[] due = [.. OnHosts(facts).Where(c => IdOf(facts, c.NotAfter) == id)];
         if (due.FirstOrDefault(c => c.Name == KubeadmCertificates.CaName) is { } ca)
         {
-            Proposal rotate = advice.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
-            yield return advice.Finding(id, severity, null, $"the CA certificate {Expiry(facts, ca.NotAfter)}", rotate);
+            yield return advice.Finding(id, severity, null, $"the CA certificate {Expiry(facts, ca.NotAfter)}", RotateCa(advice));
             yield break;
         }
 
@@ -81,6 +81,71 @@ internal static class CertificateFindings
         }
     }
 
+    /// <summary>Finds the certificates on the members' hosts that only an old etcd accepts.</summary>
+    public static IEnumerable<EtcdFinding> OfUnsupported(Advice advice)
+    {
+        ClusterFacts facts = advice.Facts;
+        (EtcdMember Member, string Name, string Text)[] problems =
+        [
+            .. from host in facts.Members
+               from file in host.Certificates.OrderBy(pair => pair.Key, StringComparer.Ordinal)
+               where file.Value.Document is not null
+               from text in GoCertificateRules.Problems(file.Value.Documents, file.Key == KubeadmCertificates.CaName)
+               select (host.Member, file.Key, text),
+        ];
+
+        // A CA rotation replaces the other certificates too.
+        string[] ofCa = [.. problems.Where(p => p.Name == KubeadmCertificates.CaName).Select(p => p.Text).Distinct()];
+        if (ofCa.Length > 0)
+        {
+            yield return advice.Finding(
+                CertificateInvalid, Warning, null, $"the CA must be replaced before an upgrade: {string.Join("; ", ofCa)}",
+                advice.FirstAllowed(
+                    RotateCa(advice), Proposals.Manual("Replace the CA when all members are healthy and no operation is unfinished.")));
+            yield break;
+        }
+
+        EtcdMember[] members = [.. problems.Select(p => p.Member).Distinct()];
+        Proposal renew = Proposals.OnMembers("Renew the certificates.", RenewCmdlet, new(ClusterOperation.RenewCertificates, members));
+        foreach (EtcdMember member in members)
+        {
+            IEnumerable<string> causes = problems.Where(p => p.Member == member).GroupBy(p => p.Text, p => p.Name)
+                .Select(same => $"{string.Join(", ", same)}: {same.Key}");
+            yield return advice.Finding(
+                CertificateInvalid, Warning, member.Name, $"certificates must be replaced ({string.Join("; ", causes)})",
+                advice.FirstAllowed(
+                    renew.When(facts.Staged.HasCaKey), Proposals.Manual("Have your CA issue new certificates.", members)));
+        }
+    }
+
+    /// <summary>
+    /// Returns a finding if the quorum is unknown because the members refuse EtcdHa's own client certificate; otherwise null. A member that
+    /// is down refuses nothing, so a majority is enough.
+    /// </summary>
+    public static EtcdFinding? OfRefusedClient(Advice advice)
+    {
+        const string Name = KubeadmCertificates.HealthcheckClientName;
+        ClusterFacts facts = advice.Facts;
+        EtcdEndpointHealth[] refusals = [.. facts.Health.Where(h => h.IsClientRefused)];
+        if (!QuorumRule.IsMajority(refusals.Length, facts.Topology.Members.Count) || facts.Health.Any(h => h.MemberId is not null))
+        {
+            return null;
+        }
+
+        EtcdMember owner = facts.Topology.Members[0];
+        string cause = facts.Staged.Leaves.GetValueOrDefault((owner.Name, Name)) is { } staged
+            && GoCertificateRules.Problems(staged.Documents, isCaFile: false) is [var first, ..] ? first : refusals[0].Error;
+        Proposal renew = Proposals.OnMembers("Renew the client certificate.", RenewCmdlet, new(ClusterOperation.RenewCertificates, [owner]))
+            .With("Name", Name);
+        Proposal replace = Proposals.Manual(
+            $"Put a client certificate that etcd accepts, and its key, in {owner}/pki/{Name}.crt and .key in the staging folder. "
+            + $"The certificates directory on the host of {owner} may still have one.");
+        EtcdFinding finding = advice.Finding(
+            QuorumUnknown, Critical, null, $"the members refuse this computer's client certificate, {Name} of {owner}: {cause}",
+            advice.FirstAllowed(renew.When(facts.Staged.HasCaKey), replace));
+        return finding with { Runbook = Runbooks.For(CertificateInvalid, facts.Topology) };
+    }
+
     public static IEnumerable<EtcdFinding> OfControlPlane(Advice advice) =>
         from host in advice.Facts.ControlPlane
         from certificate in host.Certificates
@@ -96,10 +161,13 @@ internal static class CertificateFindings
             EtcdCertificateState.Expired => CertificateExpired,
             _ => CertificateInvalid,
         };
-        EtcdFindingSeverity severity =
-            state is EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions ? Warning : Critical;
+        bool mayWork = state
+            is EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions or EtcdCertificateState.Unsupported;
+        EtcdFindingSeverity severity = mayWork ? Warning : Critical;
         string evidence = $"the API server's {certificate.Path} is {state}: {problem}";
-        if (id == CertificateInvalid)
+
+        // The staging folder probably has the same unsupported certificate, so a copy would not help.
+        if (id == CertificateInvalid && state != EtcdCertificateState.Unsupported)
         {
             var copy = new Proposal("Copy the CA and the client certificate to the control plane hosts.", "Copy-EtcdClientFiles")
             {
@@ -113,6 +181,9 @@ internal static class CertificateFindings
             .With("Name", KubeadmCertificates.ApiServerClientName);
         return advice.Finding(id, severity, host, evidence, certificate.Name == KubeadmCertificates.CaName ? [] : [renew]);
     }
+
+    private static Proposal RotateCa(Advice advice)
+        => advice.Commands.OnCluster("Replace the CA.", "Update-EtcdCertificateAuthority", ClusterOperation.RotateCa);
 
     private static EtcdFindingId? IdOf(ClusterFacts facts, DateTimeOffset notAfter)
     {

@@ -52,6 +52,7 @@ internal static class ClusterDiagnosis
             .. UnfinishedFindings.OfUpgrade(advice),
             .. UnfinishedFindings.OfCaRotation(advice),
             .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpiring),
+            .. CertificateFindings.OfUnsupported(advice),
             .. CertificateFindings.OfControlPlane(advice),
             .. KubeadmConfigFindings.Of(advice),
             .. BackupFindings.Of(advice),

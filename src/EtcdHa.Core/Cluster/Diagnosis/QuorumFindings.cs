@@ -94,6 +94,12 @@ internal static class QuorumFindings
             yield break;
         }
 
+        if (CertificateFindings.OfRefusedClient(advice) is { } refused)
+        {
+            yield return refused;
+            yield break;
+        }
+
         IEnumerable<Proposal> recovery = UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice);
         if (!IsLost(facts.Quorum))
         {

@@ -60,9 +60,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             }
 
             string error = outcome.Error;
-            if (outcome.ConnectionBroke)
+            if (outcome.ConnectionBroke && await RefusalAsync(endpoint, credentials, limit.Token) is { } cause)
             {
-                error = await RefusalAsync(endpoint, credentials, limit.Token) ?? error;
+                error = cause;
+                row = row with { IsClientRefused = await IsRefusedAsync(endpoint, credentials, limit.Token) };
             }
             else if (outcome.TimedOut && status is { Leader: 0 })
             {
@@ -80,6 +81,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 Took = Stopwatch.GetElapsedTime(start),
                 Error = error.Message,
                 HasHandshakeTimedOut = error.Tls == TlsFailure.TimedOut,
+                IsClientRefused = error.IsClientRefused,
             };
         }
     }
@@ -311,6 +313,18 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         using CancellationTokenSource deadline = Deadline(RefusalTimeout, CancellationToken.None);
         using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, limit);
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, attemptLimit.Token);
+    }
+
+    private static async Task<bool> IsRefusedAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
+    {
+        try
+        {
+            return !await EtcdConnection.IsAcceptedAsync(endpoint, credentials, limit);
+        }
+        catch (EtcdConnectionException)
+        {
+            return false;
+        }
     }
 
     // Only connection errors have a DebugException; errors that etcd returns have none.

@@ -242,7 +242,7 @@ internal sealed class HealthProbe(
             _needsTunnel[host.Name] = true;
         }
 
-        return other.MemberId is null && direct is not null ? direct : other;
+        return other is { MemberId: null, IsClientRefused: false } && direct is not null ? direct : other;
     }
 
     private async Task<EtcdEndpointHealth> QueryThroughAsync(

@@ -15,13 +15,15 @@ internal static class CertificateChecks
     /// <param name="caPem">The content of the CA file. Any certificate in it may be the signer, because CA rotation uses a bundle of
     /// the old CA and the new CA.</param>
     /// <param name="expected">The desired key algorithm, or null to accept any RSA or ECDSA key.</param>
+    /// <param name="isInUse">See <see cref="CheckCa"/>.</param>
     public static IReadOnlyList<string> CheckLeaf(
         string certificatePem,
         CertificateKey? key,
         string caPem,
         CertificateProfile profile,
         EtcdKeyAlgorithm? expected,
-        DateTimeOffset now)
+        DateTimeOffset now,
+        bool isInUse = false)
     {
         if (CertificateDocument.TryRead(certificatePem, out string? problem) is not { } certificate)
         {
@@ -40,8 +42,7 @@ internal static class CertificateChecks
             WrongKey(certificate, key),
             // Stricter than etcd, which rejects only unsupported elliptic curves (parsePublicKey).
             WrongAlgorithm(certificate, expected),
-            // Go: processExtensions and isValid.
-            UnsupportedExtensionProblem(certificate.Extensions),
+            .. isInUse ? [] : GoCertificateRules.Problems(CertificateDocument.ReadAll(certificatePem), isCaFile: false),
             // etcd checks the common name only if a flag restricts it (--peer-cert-allowed-cn).
             profile.AllowedCommonNames.Count == 0 || profile.AllowedCommonNames.Contains(certificate.CommonName) ? null
                 : $"common name is '{certificate.CommonName}', not '{string.Join("' or '", profile.AllowedCommonNames)}'",
@@ -49,7 +50,7 @@ internal static class CertificateChecks
             // Go: VerifyHostname and checkChainForKeyUsage.
             .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false),
         ];
-        return [.. findings.OfType<string>()];
+        return [.. findings.OfType<string>().Distinct()];
     }
 
     /// <summary>Describes the SANs and key usages beyond the required ones. External CAs often add them, and etcd accepts them.</summary>
@@ -95,29 +96,32 @@ internal static class CertificateChecks
             SigningProblem(extensions),
             // Go: checkChainForKeyUsage.
             allowsUse ? null : new(EtcdError.CertificateNotCa, "the extended key usage does not allow serverAuth and clientAuth"),
-            // Go: processExtensions and isValid.
-            UnsupportedExtensionProblem(extensions) is { } unknown ? new(EtcdError.CertificateNotCa, unknown) : null,
         ];
     }
 
     /// <summary>Returns the problems with a CA. The list is empty if the CA is valid.</summary>
     /// <param name="key">The public part of the CA's private key, or null for an external CA whose key is not available.</param>
-    public static IReadOnlyList<CertificateFinding> CheckCa(string certificatePem, CertificateKey? key, DateTimeOffset now)
+    /// <param name="isInUse">Whether a cluster already has the certificate. <see cref="GoCertificateRules"/> is then skipped, because an
+    /// old etcd may run with the certificate, and such a cluster must remain able to be repaired, restored and given new ones.</param>
+    public static IReadOnlyList<CertificateFinding> CheckCa(
+        string certificatePem, CertificateKey? key, DateTimeOffset now, bool isInUse = false)
     {
         if (CertificateDocument.TryRead(certificatePem, out string? problem) is not { } certificate)
         {
             return [new CertificateFinding(EtcdError.CertificateUnreadable, problem!)];
         }
 
+        IReadOnlyList<CertificateDocument?> all = CertificateDocument.ReadAll(certificatePem);
+        EtcdError rejection = all.Contains(null) ? EtcdError.CertificateUnreadable : EtcdError.CertificateUnsupported;
         CertificateFinding?[] findings =
         [
             .. IssuerProblems(certificate.Extensions),
-            // etcd parses every certificate in the CA file (tlsutil.NewCertPool).
-            .. CertificateDocument.ReadAll(certificatePem).Select(BundleEntryProblem),
             // Stricter than etcd, which rejects only unsupported elliptic curves (parsePublicKey).
             certificate.HasUnsupportedKey || certificate.IsWeak
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
+            // etcd parses every certificate in the CA file (tlsutil.NewCertPool).
+            .. isInUse ? [] : GoCertificateRules.Problems(all, isCaFile: true).Select(text => new CertificateFinding(rejection, text)),
             // EtcdHa's own rule. etcd never reads the CA's key.
             key is null ? null : CaKeyProblem(certificate, key),
             // Go: isValid.
@@ -156,15 +160,6 @@ internal static class CertificateChecks
         return forbidden.Length == 0 ? null
             : $"the CA's name constraints do not allow it to sign for {string.Join<AlternativeName>(", ", forbidden)}";
     }
-
-    private static string? UnsupportedExtensionProblem(ExtensionValues extensions) => extensions.UnknownCritical.Count == 0 ? null
-        : $"etcd does not support the critical extension {string.Join(", ", extensions.UnknownCritical)}";
-
-    // One certificate that etcd cannot parse makes it reject the entire CA file.
-    private static CertificateFinding? BundleEntryProblem(CertificateDocument? certificate, int index)
-        => index == 0 || certificate is { UnknownCurve: null } ? null
-            : new(EtcdError.CertificateUnreadable, $"etcd cannot read certificate {index + 1} in the file, which "
-                + (certificate is null ? "is damaged" : $"has a key on {certificate.UnknownCurve}"));
 
     // As in Go, a certificate is still valid exactly at NotBefore and at NotAfter.
     internal static string? ValidityProblem(CertificateDocument certificate, DateTimeOffset now)

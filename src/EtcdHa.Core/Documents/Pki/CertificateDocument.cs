@@ -13,8 +13,6 @@ internal sealed class CertificateDocument
     // Keyed by SHA-256. Without the cache, the CA would be parsed again for every leaf, which takes 1 ms with OpenSSL 3.
     private static readonly ConcurrentDictionary<string, CertificateDocument?> Cache = new(StringComparer.Ordinal);
 
-    private readonly byte[] _signedPart;
-    private readonly string _signatureAlgorithm;
     private readonly byte[] _signature;
     private readonly byte[]? _publicKeyInfo;
 
@@ -24,8 +22,8 @@ internal sealed class CertificateDocument
     private CertificateDocument(byte[] der, X509Certificate2 certificate)
     {
         AsnReader outer = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();
-        _signedPart = outer.ReadEncodedValue().ToArray();
-        _signatureAlgorithm = SignatureAlgorithms.Read(outer.ReadSequence());
+        SignedPart = outer.ReadEncodedValue().ToArray();
+        SignatureAlgorithm = SignatureAlgorithms.Read(outer.ReadSequence());
         _signature = outer.ReadBitString(out _);
 
         Sha256 = Sha256Sum.Of(der);
@@ -49,7 +47,7 @@ internal sealed class CertificateDocument
             KeyAlgorithmName = UnknownCurve is null ? AlgorithmNames.Of(certificate.GetKeyAlgorithm()) : $"ECDSA on {UnknownCurve}";
         }
 
-        IsWeak = key is RSA { KeySize: < 2048 };
+        RsaKeySize = (key as RSA)?.KeySize;
         Extensions = ExtensionValues.Of(certificate.Extensions);
     }
 
@@ -82,7 +80,16 @@ internal sealed class CertificateDocument
     public bool HasUnsupportedKey => _publicKeyInfo is null;
 
     /// <summary>Whether the certificate has an RSA key that is shorter than 2048 bits.</summary>
-    public bool IsWeak { get; }
+    public bool IsWeak => RsaKeySize < 2048;
+
+    /// <summary>In bits; null if the key is not an RSA key.</summary>
+    public int? RsaKeySize { get; }
+
+    /// <summary>The DER-encoded TBSCertificate.</summary>
+    public byte[] SignedPart { get; }
+
+    /// <summary>See <see cref="SignatureAlgorithms.Read"/>.</summary>
+    public string SignatureAlgorithm { get; }
 
     public ExtensionValues Extensions { get; }
 
@@ -156,11 +163,11 @@ internal sealed class CertificateDocument
             return $"the CA's key algorithm {ca.KeyAlgorithmName} is neither RSA nor ECDSA";
         }
 
-        return SignatureAlgorithms.Verify(key, _signatureAlgorithm, _signedPart, _signature) switch
+        return SignatureAlgorithms.Verify(key, SignatureAlgorithm, SignedPart, _signature) switch
         {
             true => null,
             false => $"signed by a different CA that has the same name as the expected CA, '{ca.Subject}'",
-            null => $"signature algorithm {AlgorithmNames.Of(_signatureAlgorithm)} is not accepted by etcd",
+            null => SignatureAlgorithms.NotAccepted(SignatureAlgorithm),
         };
     }
 

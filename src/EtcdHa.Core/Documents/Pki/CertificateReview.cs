@@ -20,9 +20,13 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
             return place with { Findings = [new(EtcdCertificateState.Unreadable, problem!)] };
         }
 
-        CertificateDocument[] chain = [.. CertificateDocument.ReadAll(pem).OfType<CertificateDocument>()];
+        IReadOnlyList<CertificateDocument?> file = CertificateDocument.ReadAll(pem);
+        CertificateDocument[] chain = [.. file.OfType<CertificateDocument>()];
+        bool isCaFile = place.Name == KubeadmCertificates.CaName;
+        IReadOnlyList<string> unsupported = GoCertificateRules.Problems(file, isCaFile);
         (CertificateDocument? ca, string? untrusted) =
             caPem is null ? default : CertificateChain.Verify(chain, CertificateDocument.ReadAll(caPem), now);
+        bool hasWrongCa = untrusted is not null && !unsupported.Contains(untrusted);
         return place with
         {
             Subject = certificate.Subject,
@@ -40,8 +44,9 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
             Findings =
             [
                 .. OfTime(certificate, ca),
-                .. untrusted is null ? Array.Empty<EtcdCertificateFinding>() : [new(EtcdCertificateState.WrongCa, untrusted)],
-                .. place.Name == KubeadmCertificates.CaName ? OfCa(chain) : OfNames(certificate, profile),
+                .. hasWrongCa ? [new(EtcdCertificateState.WrongCa, untrusted!)] : Array.Empty<EtcdCertificateFinding>(),
+                .. unsupported.Select(text => new EtcdCertificateFinding(EtcdCertificateState.Unsupported, text)),
+                .. isCaFile ? OfCa(chain) : OfNames(certificate, profile),
             ],
         };
     }

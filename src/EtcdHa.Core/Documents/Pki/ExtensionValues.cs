@@ -30,6 +30,9 @@ internal sealed record ExtensionValues
     /// <summary>The critical extensions that Go does not support. etcd rejects a certificate that has one.</summary>
     public IReadOnlyList<string> UnknownCritical { get; private init; } = [];
 
+    /// <summary>The extensions that occur more than once.</summary>
+    public IReadOnlyList<string> Repeated { get; private init; } = [];
+
     public byte[]? SubjectKeyIdentifier { get; private init; }
 
     public IReadOnlyList<AlternativeName> AlternativeNames { get; private init; } = [];
@@ -39,8 +42,14 @@ internal sealed record ExtensionValues
     public static ExtensionValues Of(IEnumerable<X509Extension> extensions)
     {
         ExtensionValues values = new();
+        HashSet<string?> seen = [];
         foreach (X509Extension extension in extensions)
         {
+            if (!seen.Add(extension.Oid?.Value))
+            {
+                values = values with { Repeated = [.. values.Repeated, extension.Oid?.Value ?? ""] };
+            }
+
             values = extension.Oid?.Value switch
             {
                 Oids.BasicConstraints
@@ -81,7 +90,7 @@ internal sealed record ExtensionValues
             {
                 1 => new AlternativeName("e-mail", reader.ReadCharacterString(UniversalTagNumber.IA5String, contextTag)),
                 2 => new AlternativeName(AlternativeName.Dns, reader.ReadCharacterString(UniversalTagNumber.IA5String, contextTag)),
-                6 => new AlternativeName("URI", reader.ReadCharacterString(UniversalTagNumber.IA5String, contextTag)),
+                6 => new AlternativeName(AlternativeName.Uri, reader.ReadCharacterString(UniversalTagNumber.IA5String, contextTag)),
                 7 => new AlternativeName(AlternativeName.IP, new IPAddress(reader.ReadOctetString(contextTag)).ToString()),
                 _ => new AlternativeName("other", Convert.ToHexString(reader.ReadEncodedValue().Span)),
             });

@@ -14,6 +14,7 @@ internal static class SignatureAlgorithms
     private const string Sha256Ecdsa = "1.2.840.10045.4.3.2";
     private const string Sha384Ecdsa = "1.2.840.10045.4.3.3";
     private const string Sha512Ecdsa = "1.2.840.10045.4.3.4";
+    private const string Ed25519 = "1.3.101.112";
     private const string Pss = "1.2.840.113549.1.1.10";
     private const string Sha256Pss = Pss + " with SHA-256";
     private const string Sha384Pss = Pss + " with SHA-384";
@@ -28,6 +29,11 @@ internal static class SignatureAlgorithms
         string identifier = algorithm.ReadObjectIdentifier();
         return identifier != Pss || !algorithm.HasData ? identifier : PssOf(algorithm.ReadSequence());
     }
+
+    /// <summary>Whether Go verifies such signatures. It does not verify those with MD5 or SHA-1.</summary>
+    public static bool IsAccepted(string algorithm) => algorithm == Ed25519 || HashOf(algorithm) is not null;
+
+    public static string NotAccepted(string algorithm) => $"signature algorithm {AlgorithmNames.Of(algorithm)} is not accepted by etcd";
 
     /// <summary>Writes the AlgorithmIdentifier for this key's signatures.</summary>
     public static void Write(AsnWriter writer, AsymmetricAlgorithm key)
@@ -71,13 +77,7 @@ internal static class SignatureAlgorithms
     /// <summary>Returns null if the algorithm is unsupported, such as SHA-1.</summary>
     public static bool? Verify(AsymmetricAlgorithm key, string algorithm, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
-        HashAlgorithmName? hash = algorithm switch
-        {
-            Sha256Rsa or Sha256Ecdsa or Sha256Pss => HashAlgorithmName.SHA256,
-            Sha384Rsa or Sha384Ecdsa or Sha384Pss => HashAlgorithmName.SHA384,
-            Sha512Rsa or Sha512Ecdsa or Sha512Pss => HashAlgorithmName.SHA512,
-            _ => null,
-        };
+        HashAlgorithmName? hash = HashOf(algorithm);
         RSASignaturePadding? padding = algorithm is Sha256Rsa or Sha384Rsa or Sha512Rsa ? RSASignaturePadding.Pkcs1
             : algorithm.StartsWith(Pss, StringComparison.Ordinal) ? RSASignaturePadding.Pss
             : null;
@@ -89,6 +89,14 @@ internal static class SignatureAlgorithms
             _ => false,
         };
     }
+
+    private static HashAlgorithmName? HashOf(string algorithm) => algorithm switch
+    {
+        Sha256Rsa or Sha256Ecdsa or Sha256Pss => HashAlgorithmName.SHA256,
+        Sha384Rsa or Sha384Ecdsa or Sha384Pss => HashAlgorithmName.SHA384,
+        Sha512Rsa or Sha512Ecdsa or Sha512Pss => HashAlgorithmName.SHA512,
+        _ => null,
+    };
 
     // As in Go (getSignatureAlgorithmFromAI), the mask generation function must use the message's hash algorithm, the salt must be as long
     // as the hash, and the trailer field must have its default value.

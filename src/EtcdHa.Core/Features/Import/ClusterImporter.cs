@@ -93,9 +93,23 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         return unlisted.Length == 0 ? topology : topology.WithControlPlaneHosts(unlisted);
     }
 
-    protected ImportedCluster Result(EtcdTopology topology, string ca, FoundMember[] members, ObservedHost[] hosts) => new(
-        topology, new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates)), Warnings,
-        hosts);
+    protected ImportedCluster Result(EtcdTopology topology, string ca, FoundMember[] members, ObservedHost[] hosts)
+    {
+        ImportedCertificates found = new(
+            ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates));
+        string[] unsupported =
+        [
+            .. found.MemberCertificates.Values.SelectMany(files => files).Prepend(new(KubeadmCertificates.CaName, ca))
+                .SelectMany(file => GoCertificateRules.NamedProblems(file.Key, file.Value)).Distinct(),
+        ];
+        if (unsupported.Length > 0)
+        {
+            Warnings.Add($"Certificates must be replaced before an upgrade ({string.Join("; ", unsupported)}). "
+                + "Get-EtcdCluster shows the next steps.");
+        }
+
+        return new(topology, found, Warnings, hosts);
+    }
 
     protected async Task<FoundMember[]> FindHostsAsync(
         IReadOnlyList<EtcdClusterMember> entries, Func<EtcdClusterMember, ObservedHost?> hostOf, CancellationToken cancellationToken)

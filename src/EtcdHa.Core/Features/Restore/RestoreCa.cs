@@ -53,7 +53,7 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
 
             if (Files is var (certificate, key))
             {
-                context.Staging.Ca.Import(certificate, key, context.Clock.GetUtcNow(), force: false);
+                context.Staging.Ca.Import(certificate, key, context.Clock.GetUtcNow(), force: false, isInUse: true);
             }
             else if (IsNew)
             {

@@ -32,6 +32,9 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Whether the data is of a newer minor version than the desired one, so that etcd must convert it first.</summary>
     public bool DowngradesData => VersionOf(desired)?.Minor < view.DataMinor;
 
+    /// <summary>Whether the desired etcd version is newer than that of every running member.</summary>
+    public bool InstallsNewerEtcd => VersionOf(desired) > Running(view).Max(m => m.Version);
+
     public bool DowngradesDataBefore(EtcdTopology hop) => DowngradesData && hop == Last;
 
     /// <summary>Checks whether a hop moves any member to a newer minor version.</summary>

@@ -23,6 +23,9 @@ internal enum UpgradeCheckKind
 
     DiskSpace,
 
+    /// <summary>Whether a certificate of a member or an API server works only with an old etcd.</summary>
+    Certificates,
+
     /// <summary>The etcd maintainers' advisories for the new version.</summary>
     Advisory,
 

@@ -116,7 +116,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             upgrade = UpgradeOf(view);
         }
 
-        Require(await upgrade.Checks.RunAsync(Context.Hosts, Context.Etcd, cancellationToken));
+        IReadOnlyList<UpgradeCheck> checks = await upgrade.Checks.RunAsync(Context.Hosts, Context.Etcd, cancellationToken);
+        Require([.. checks, await new UpgradeCertificates(Context).CheckAsync(upgrade.InstallsNewerEtcd, cancellationToken)]);
 
         // -HoldLast prefers the leader, which avoids a leadership transfer. The choice stays even if the leader changes, because the
         // operator confirms a plan that names this member.

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Host.Files;
 /// Checks that every certificate and key of the kubeadm guide exists on a member's host and is valid, and reports other files. No private
 /// key leaves the host.
 /// </summary>
-internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
+internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expected, DateTimeOffset now, bool isInUse)
 {
     private const string Absent = "missing";
     private const string CaCertificate = KubeadmCertificates.CaName + ".crt";
@@ -28,9 +28,11 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     /// <summary>
     /// Yields one result per file: first the expected files in the order of the kubeadm guide's listing, then the unexpected ones.
     /// </summary>
-    public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
+    /// <param name="isStrict">Whether a certificate that only an old etcd accepts is a problem in an existing cluster too.</param>
+    public static HostQuery<IReadOnlyList<CheckedFile>> Query(
+        MemberTarget target, ExpectedFiles expected, DateTimeOffset now, bool isStrict = false)
     {
-        var checker = new MemberFilesChecker(target, expected, now);
+        var checker = new MemberFilesChecker(target, expected, now, isInUse: !isStrict && target.Topology.ClusterId is not null);
 
         // Operators who follow the kubeadm guide may have left private keys in ~/pki. Symbolic links are not followed there.
         string script = ListFunction + $"list -L {PosixShell.Quote(target.Topology.CertificatesDirectory)}\nlist -P \"$home/pki\"\n";
@@ -182,11 +184,11 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
         const string Rule = "a certificate that matches the topology";
         string certificate = CertificateOf(name, answer) ?? "";
         IEnumerable<string> texts = name == CaCertificate
-            ? CertificateChecks.CheckCa(certificate, null, now).Select(f => f.Text)
+            ? CertificateChecks.CheckCa(certificate, null, now, isInUse).Select(f => f.Text)
             : CertificateChecks.CheckLeaf(
                 certificate, CertificateKey.NotInspected, CertificateOf(CaCertificate, answer) ?? "",
                 KubeadmCertificates.LeafOf(target.Topology, target.Member, name[..^".crt".Length]),
-                expected.Keys.ContainsKey(Path.ChangeExtension(name, ".key")) ? target.Topology.KeyAlgorithm : null, now);
+                expected.Keys.ContainsKey(Path.ChangeExtension(name, ".key")) ? target.Topology.KeyAlgorithm : null, now, isInUse);
         IEnumerable<FileFinding> findings = texts.Select(text => new FileFinding(FileFindingKind.Certificate, Rule, text));
         FileFindingKind kind = expected.RotationCaSha256.Contains(found.Sha256) ? FileFindingKind.Certificate : FileFindingKind.Ca;
         return name == CaCertificate && expected.CaSha256 is { } sha256 && found.Sha256 != sha256

@@ -57,7 +57,7 @@ public sealed class TestEtcdMemberFilesCommand : ClusterCommand
             var target = new MemberTarget(cluster.Topology, member, session.HostName, cluster.StagingPath);
             ExpectedFiles expected = StagedMember.Expect(cluster.StagingPath, cluster.Topology, member);
             IReadOnlyList<CheckedFile> files =
-                await session.QueryAsync(MemberFilesChecker.Query(target, expected, DateTimeOffset.UtcNow), token);
+                await session.QueryAsync(MemberFilesChecker.Query(target, expected, DateTimeOffset.UtcNow, isStrict: true), token);
             if (files.Any(file => !file.Row.Passed))
             {
                 cluster.HasPassed = false;
