@@ -21,7 +21,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 {
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly RenewalInspector _inspector = new(context);
-    private readonly ConcurrentBag<EtcdMember> _placed = [];
+    private readonly ConcurrentDictionary<string, EtcdMember> _placed = new(StringComparer.Ordinal);
 
     // One member without keys is enough, because an interrupted renewal may have left the other members' keys in the staging folder.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
@@ -84,7 +84,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
     /// <summary>
     /// Renews one member's certificates. Waits until the member presents them and accepts the renewed client certificate, and until every
-    /// member that was healthy before is healthy again.
+    /// member that was healthy before is healthy again. If that fails, the old certificates and keys are put back.
     /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CertificateNotReloaded</c>: the process on the member's port does not use the renewed
     /// certificate files.</exception>
@@ -104,6 +104,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             await Verifier.RequirePeersAsync(member, cancellationToken);
         }
 
+        PreviousCertificates? previous = renewal.IsWorthRestoring ? new(session, PathsOf(renewal)) : null;
+        if (previous is not null)
+        {
+            await previous.KeepAsync(cancellationToken);
+        }
+
         context.Log.Verbose($"{member}: copying the new certificates");
         await PlaceAsync(session, renewal, cancellationToken);
         IReadOnlyDictionary<string, string> shown = new Dictionary<string, string>();
@@ -114,7 +120,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
         else if (renewal.IsEtcdRunning)
         {
-            shown = await Verifier.VerifyAsync(member, issued, access, before, cancellationToken);
+            shown = await Verifier.VerifyAsync(
+                member, issued, access, before, () => RollBackAsync(renewal, previous, cancellationToken), cancellationToken);
             context.Log.Verbose($"{member}: etcd serves the new certificates");
         }
         else
@@ -123,6 +130,11 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
             // The old certificates may have put etcd into CrashLoopBackOff, which would delay its start.
             await new KubeletDelay(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
+        }
+
+        if (previous is not null)
+        {
+            await previous.DiscardAsync(cancellationToken);
         }
 
         return [.. issued.Select(pair => Row(session, renewal, pair.Key, pair.Value, shown.GetValueOrDefault(pair.Key)))];
@@ -143,13 +155,43 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             return;
         }
 
-        foreach (EtcdMember member in _placed.Distinct())
+        foreach (EtcdMember member in _placed.Values)
         {
             foreach (string name in KubeadmCertificates.LeafNames)
             {
                 _folder.Files.Delete(_folder.KeyPath(member, name));
             }
         }
+    }
+
+    private static IEnumerable<string> FilesOf(MemberRenewal renewal)
+        => renewal.Names.SelectMany(name => new[] { name + ".key", name + ".crt" });
+
+    private string[] PathsOf(MemberRenewal renewal)
+        => [.. FilesOf(renewal).Select(file => renewal.Member.PathOf(context.Topology, file)).Distinct()];
+
+    // Returns a sentence that says which certificates the member has now.
+    private async Task<string> RollBackAsync(MemberRenewal renewal, PreviousCertificates? previous, CancellationToken cancellationToken)
+    {
+        if (previous is null)
+        {
+            return "The new certificates stay in place, because the old ones did not work either.";
+        }
+
+        try
+        {
+            await previous.RestoreAsync(cancellationToken);
+        }
+        catch (EtcdHaException e)
+        {
+            return $"The old certificates could not be put back: {e.Message}";
+        }
+
+        // The staging folder now has the only copy of the new keys.
+        _placed.TryRemove(renewal.Member.Name, out _);
+        return await Verifier.PresentsAsync(renewal.Member, renewal.ServedSerials, cancellationToken)
+            ? "The old certificates and keys were put back, and the member serves them."
+            : "The old certificates and keys were put back, but the member does not serve them.";
     }
 
     private async Task IssueAsync(MemberRenewal renewal, CancellationToken cancellationToken)
@@ -185,8 +227,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private async Task PlaceAsync(HostSession session, MemberRenewal renewal, CancellationToken cancellationToken)
     {
         EtcdMember member = renewal.Member;
-        IReadOnlyList<StagedFile> files =
-            StagedMember.ReadFiles(_folder, member, renewal.Names.SelectMany(name => new[] { name + ".key", name + ".crt" }));
+        IReadOnlyList<StagedFile> files = StagedMember.ReadFiles(_folder, member, FilesOf(renewal));
         string? config = IsTopologyNew ? _folder.ReadKubeadmConfig(member) : null;
         HostStep[] steps = StepsFor(EtcdManifest.UserOf(context.Topology, member));
         HostState state = await session.ObserveAsync(steps, cancellationToken);
@@ -200,7 +241,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
 
         await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(context.Log), cancellationToken);
-        _placed.Add(member);
+        _placed[member.Name] = member;
 
         HostStep[] StepsFor(UnixUser etcdUser) =>
         [

@@ -15,6 +15,13 @@ internal sealed record MemberRenewal(
     public bool AnswersOnlyPeers
         => Files.Where(file => file.ServedSerialNumber is not null).Select(file => file.Name).SequenceEqual([KubeadmCertificates.PeerName]);
 
+    /// <summary>The serial numbers that the member presented before the renewal, by certificate name.</summary>
+    public IReadOnlyDictionary<string, string> ServedSerials
+        => Files.Where(file => file.ServedSerialNumber is not null).ToDictionary(file => file.Name, file => file.ServedSerialNumber!);
+
+    /// <summary>Whether both ports present a certificate that has not expired. Otherwise, a rollback would not help.</summary>
+    public bool IsWorthRestoring => IsEtcdRunning && Files.Count(file => file.ServedSerialNumber is not null && file.DaysLeft >= 0) == 2;
+
     /// <summary>The readable certificates on the host, by name. Their replacements keep their subjects and SANs.</summary>
     public IReadOnlyDictionary<string, CertificateDocument> Current { get; init; } = new Dictionary<string, CertificateDocument>();
 }

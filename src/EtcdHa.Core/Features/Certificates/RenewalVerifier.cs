@@ -65,11 +65,21 @@ internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector i
         }
     }
 
+    /// <summary>Waits briefly until the member presents the certificates with these serial numbers, by certificate name.</summary>
+    public Task<bool> PresentsAsync(EtcdMember member, IReadOnlyDictionary<string, string> serials, CancellationToken cancellationToken)
+    {
+        return context.StartPoll(ServedTimeout).UntilAsync(PresentsNowAsync, presents => presents, cancellationToken);
+
+        async Task<bool> PresentsNowAsync() => (await inspector.ReadPresentedAsync(member, cancellationToken))
+            .All(shown => CertificateDocument.TryRead(shown.Pem ?? "", out _)?.SerialNumber == serials[shown.Name]);
+    }
+
     /// <param name="before">The members' health before the certificates were replaced.</param>
+    /// <param name="rollBack">Called before the verification fails. Returns a sentence for the error.</param>
     /// <returns>The serial numbers that the member presents, by certificate name.</returns>
     public async Task<IReadOnlyDictionary<string, string>> VerifyAsync(
         EtcdMember member, Dictionary<string, CertificateDocument> issued, EtcdAccess access, IReadOnlyList<EtcdEndpointHealth> before,
-        CancellationToken cancellationToken)
+        Func<Task<string>> rollBack, CancellationToken cancellationToken)
     {
         HashSet<string> healthyBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
@@ -100,7 +110,8 @@ internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector i
             if (other is not null && poll.Elapsed >= ServedTimeout)
             {
                 throw new EtcdCertificateException(
-                    EtcdError.CertificateNotReloaded, member, other.Url, serials[other.Name], issued[other.Name].SerialNumber)
+                    EtcdError.CertificateNotReloaded, member, other.Url, serials[other.Name], issued[other.Name].SerialNumber,
+                    await rollBack())
                 {
                     Subject = member,
                 };
@@ -109,7 +120,7 @@ internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector i
             if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException(
-                    EtcdError.RenewalVerificationFailed, member, context.Settings.HealthTimeout.TotalSeconds, why)
+                    EtcdError.RenewalVerificationFailed, member, context.Settings.HealthTimeout.TotalSeconds, why, await rollBack())
                 {
                     Subject = member,
                 };

@@ -26,7 +26,8 @@ namespace EtcdHa.Commands;
 /// that says so. In both cases, the cmdlet waits no longer than -ResponseTimeout, and still returns the other certificates.</para>
 /// <para>The Findings property of each row lists the certificate's problems, such as Expired, Expiring, Missing, Unreadable, WrongCa,
 /// KeyMismatch or ServedMismatch. The State property shows the most severe problem. ServedMismatch means that the certificate file was
-/// renewed, but the running process still presents a different certificate.</para>
+/// renewed, but the running process still presents a different certificate. Unsupported means that current versions of etcd reject the
+/// certificate, for example because its serial number is negative.</para>
 /// <para>etcd checks certificates only when a connection is opened. A cluster with expired certificates can therefore stay healthy until
 /// its members reconnect.</para>
 /// <para>See about_EtcdHa_RenewExpiredCertificates.</para>

@@ -12,8 +12,8 @@ namespace EtcdHa.Commands;
 /// <para>For each member, the cmdlet creates new keys and certificates in the staging folder. It then copies all of these files to the
 /// member's host in one step. etcd needs no restart, because it reloads the files for each new connection.</para>
 /// <para>After renewing a member, the cmdlet verifies that the member presents its new certificate and accepts the new client certificate.
-/// The cmdlet also verifies that all previously healthy members are still healthy. If the renewal fails for one member, the remaining
-/// members are not changed.</para>
+/// The cmdlet also verifies that all previously healthy members are still healthy. If the verification fails, the member gets its old
+/// certificates and keys back, unless they had expired or were not served. The remaining members are not changed.</para>
 /// <para>Renewal also works if all certificates have expired or certificate files are missing. To resume an interrupted renewal, run the
 /// command again.</para>
 /// <para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging

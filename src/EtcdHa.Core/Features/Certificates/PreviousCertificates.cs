@@ -1,0 +1,55 @@
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Certificates;
+
+/// <summary>
+/// Keeps the certificates and keys that a renewal replaces, until the new ones are verified. The copies stay on the host, in memory. Those
+/// of an interrupted renewal disappear at the next renewal or reboot.
+/// </summary>
+/// <param name="paths">Each key comes before its certificate.</param>
+internal sealed class PreviousCertificates(HostSession session, IReadOnlyList<string> paths)
+{
+    private const string Folder = "/run/etcdha-renewal";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    public Task KeepAsync(CancellationToken cancellationToken) => RunAsync(
+        "keep the old certificates",
+        """
+        rm -rf -- "$kept"
+        mkdir -m 700 -- "$kept"
+        for path; do
+            [ ! -e "$path" ] || cp -a --parents -- "$path" "$kept"
+        done
+        """,
+        cancellationToken);
+
+    /// <summary>A file that did not exist before the renewal stays in place.</summary>
+    public Task RestoreAsync(CancellationToken cancellationToken) => RunAsync(
+        "put the old certificates back",
+        """
+        [ -d "$kept" ] || { echo "$kept no longer exists" >&2; exit 1; }
+        trap '' HUP INT PIPE TERM
+        for path; do
+            [ -e "$kept$path" ] || [ -L "$kept$path" ] || continue
+            cp -aT --remove-destination -- "$kept$path" "$path.etcdha-old"
+            [ -L "$path.etcdha-old" ] || sync -- "$path.etcdha-old"
+        done
+        for path; do
+            [ ! -e "$path.etcdha-old" ] || mv -fT -- "$path.etcdha-old" "$path"
+        done
+        for path; do sync -- "${path%/*}/"; done
+        rm -rf -- "$kept"
+        """,
+        cancellationToken);
+
+    public Task DiscardAsync(CancellationToken cancellationToken)
+        => RunAsync("delete the old certificates", "rm -rf -- \"$kept\"", cancellationToken);
+
+    private async Task RunAsync(string what, string body, CancellationToken cancellationToken)
+    {
+        string script = $"set -e\nkept={Folder}\nset -- {PosixShell.Join([.. paths])}\n{body.ReplaceLineEndings("\n")}\n";
+        (await session.ChangeAsync(what, script, Timeout, cancellationToken)).ThrowIfFailed();
+    }
+}
