@@ -19,6 +19,8 @@ internal static class AccessFindings
     {
         const string User = KubeadmCertificates.HealthcheckClientUser;
         ClusterFacts facts = advice.Facts;
+        string etcdctl = ShellSteps.Etcdctl(facts.Topology);
+        string noPassword = ShellSteps.IsEtcdBefore(facts.Topology, new(3, 4)) ? "" : " --no-password";
 
         // The reason of an unhealthy member can quote its log, where "permission denied" refers to a file.
         IEnumerable<string> refusals = facts.Comparison.Where(row => row.Member is not null && facts.IsHealthy(row.Member))
@@ -28,8 +30,8 @@ internal static class AccessFindings
                 PermissionDenied, Warning, null,
                 $"etcd authentication is enabled, and etcd refuses maintenance requests from the user {User}: {error}",
                 Proposals.Manual(
-                    $"As etcd's root user, run 'etcdctl user add {User} --no-password' if the user does not exist, and then "
-                    + $"'etcdctl user grant-role {User} root'.")));
+                    $"As etcd's root user, run '{etcdctl} user add {User}{noPassword}' if the user does not exist, and then "
+                    + $"'{etcdctl} user grant-role {User} root'.")));
     }
 
     /// <param name="others">The other findings. A lock is a problem only if it would block a command that they recommend.</param>

@@ -55,7 +55,9 @@ internal static class QuorumFindings
             $"{Proposals.Names(members)} each run a separate cluster, as after 'etcdutl snapshot restore' without --initial-cluster. "
                 + "A write to one of them does not reach the others",
             RestoreAdvice.Of(advice).Prepend(Proposals.Manual(
-                "If these clusters have accepted writes that you need, first save each one with 'etcdctl snapshot save'.", members)));
+                "If these clusters have accepted writes that you need, first save each one with "
+                    + $"'{ShellSteps.Etcdctl(advice.Facts.Topology)} snapshot save'.",
+                members)));
     }
 
     public static IEnumerable<EtcdFinding> OfFaultTolerance(Advice advice)

@@ -129,9 +129,11 @@ internal static class UnfinishedFindings
             finish = finish.With("KubernetesVersion", kubernetes);
         }
 
+        // A downgrade to an earlier patch release is not recorded as one, because it needs no -Downgrade.
+        bool goesBack = isDowngrade || EtcdImage.VersionOf(target) < versions.Max();
         yield return advice.Finding(
             UpgradeUnfinished, Warning, null,
-            "an upgrade is unfinished"
+            $"{(goesBack ? "a downgrade" : "an upgrade")} is unfinished"
                 + (versions.Length > 0 ? $"; the members run etcd {string.Join(" and ", versions.AsEnumerable())}" : ""),
             isDowngrade ? finish.With("Downgrade", true) : finish,
             advice.Commands.RollBackUpgrade().When(versions.Length > 1));

@@ -106,6 +106,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         string target = address == member.Address ? "<new address>" : address;
         string pki = Word(UnixPath.Join(topology.CertificatesDirectory, "etcd"));
         string id = facts.HostOf(member)?.MemberId ?? "<member ID>";
+        string etcdctl = Etcdctl(topology, "/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdctl");
         return Steps(
             Step(
                 $"On {member}, put the new address in etcd's certificates and manifest. kubeadm needs the CA key, and uses the address "
@@ -117,7 +118,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
                 $"mv /etc/kubernetes/etcd.new {MemberSteps.ManifestPath}", "systemctl restart kubelet"),
             Step(
                 "When etcd runs, update its member list:",
-                $"sh -c '/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdctl {ClientOptions(topology, member.At(target))} "
+                $"sh -c '{etcdctl} {ClientOptions(topology, member.At(target))} "
                     + $"member update {id} --peer-urls {member.At(target).PeerUrl(topology)}'"),
             "The API server's manifest and certificate, and the kubeconfig files, need the new address too. "
                 + "Then import the cluster again.");

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Transport.Shell;
@@ -18,6 +19,14 @@ internal static class ShellSteps
         => text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "/._-:,=@".Contains(c, StringComparison.Ordinal))
             ? text
             : PosixShell.Quote(text);
+
+    /// <summary>Returns the start of an etcdctl command. Before etcd 3.4, etcdctl uses the v2 API by default.</summary>
+    public static string Etcdctl(EtcdTopology topology, string program = "etcdctl")
+        => IsEtcdBefore(topology, new(3, 4)) ? $"env ETCDCTL_API=3 {program}" : program;
+
+    /// <summary>False if the topology's etcd version is unknown.</summary>
+    public static bool IsEtcdBefore(EtcdTopology topology, Version version)
+        => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } own && own < version;
 
     /// <summary>Returns etcdctl's options for a member's own host.</summary>
     public static string ClientOptions(EtcdTopology topology, EtcdMember member)

@@ -71,7 +71,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     private string UnitOf(EtcdMember member)
         => (facts.HostOf(member)?.Unit ?? facts.Hosts.Select(host => host.Unit).FirstOrDefault(unit => unit is not null))?.Name ?? "etcd";
 
-    private string Etcdctl(EtcdMember member) => $"etcdctl {ClientOptions(Topology, member)}";
+    private string Etcdctl(EtcdMember member) => $"{ShellSteps.Etcdctl(Topology)} {ClientOptions(Topology, member)}";
 
     private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
 
@@ -131,21 +131,24 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             ? $"member/snap/db from the data directory of {survivor}"
             : request.SnapshotPath ?? "the snapshot";
         long bump = RestoreRevisions.After(0, facts.Now).First;
-        string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId} "
-            + $"--bump-revision {bump} --mark-compacted{(request.Survivor is null ? "" : " --skip-hash-check")}";
+        string tool = IsEtcdBefore(Topology, new(3, 5)) ? ShellSteps.Etcdctl(Topology) : "etcdutl";
+        bool canBump = !IsEtcdBefore(Topology, new(3, 4, 27));
+        string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId}"
+            + (canBump ? $" --bump-revision {bump} --mark-compacted" : "") + (request.Survivor is null ? "" : " --skip-hash-check");
         return Steps(
         [
             Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", Topology.Members[0])),
             $"Copy {source} to /var/tmp/snapshot.db on {string.Join(", ", members.AsEnumerable())}.",
             .. members.Select(member => Step($"On {member}:", $"sh -ec {PosixShell.Quote(RestoreScript(member))}")),
             Step("Only if that has succeeded on each of these hosts, run there:", Systemctl("start --no-block", Topology.Members[0])),
-            "Start the API servers, and refresh the topology with Import-EtcdCluster -Refresh.",
+            "Start the API servers, and refresh the topology with Import-EtcdCluster -Refresh."
+                + (canBump ? "" : " This etcd version cannot raise the revision, so also restart all kubelets and controllers."),
         ]);
 
         // One script, so that the old data stays in place if the restore fails.
         string RestoreScript(EtcdMember member) => string.Join(
             "; ",
-            $"etcdutl snapshot restore /var/tmp/snapshot.db --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
+            $"{tool} snapshot restore /var/tmp/snapshot.db --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
                 + $"--initial-advertise-peer-urls {member.PeerUrl(Topology)} {options}",
             RenameData(member), $"mv -T {DirectoryOf(member)}/restored/member {DataOf(member)}", $"rmdir {DirectoryOf(member)}/restored",
             ChangeOwner(member));

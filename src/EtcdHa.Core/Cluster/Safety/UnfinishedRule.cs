@@ -109,13 +109,15 @@ internal static class UnfinishedRule
             return null;
         }
 
+        bool isDowngrade = facts.Members.Any(h => h.Recorded(OperationKind.Upgrade) is UpgradeRecord { IsDowngrade: true });
+        string change = isDowngrade ? "downgrade" : "upgrade";
         if (request.Operation is not (RemoveMember or RepairMember))
         {
-            return Unfinished(facts, "upgrade", OperationKind.Upgrade);
+            return Unfinished(facts, change, OperationKind.Upgrade);
         }
 
         const string Hint = "If the last member with the old etcd version is lost, repeat this command with -FinishUpgrade. ";
-        return !EndsRollback(facts, request) || request.MayFinishUpgrade ? null : Unfinished(facts, "upgrade", OperationKind.Upgrade, Hint);
+        return !EndsRollback(facts, request) || request.MayFinishUpgrade ? null : Unfinished(facts, change, OperationKind.Upgrade, Hint);
     }
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)

@@ -57,6 +57,13 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         }).Topology;
         if (topology.ManagedBy == EtcdManager.EtcdHa)
         {
+            // An upgrade writes the image tag into kubeadmcfg.yaml even if it is kubeadm's default.
+            EtcdTopology pinned = topology with { ImageTag = EtcdImage.TagOf(topology) };
+            if (own.Any(host => HasOwnConfig(pinned, host)))
+            {
+                topology = pinned;
+            }
+
             topology = topology with { Unmanaged = await UnmanagedAsync(topology, own, cancellationToken) };
         }
         else if (topology.ManagedBy == EtcdManager.Kubeadm)
@@ -158,14 +165,16 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         {
             EtcdMember member = topology.Members.First(m => m.Name == NameOf(host));
             HostSession session = await Context.Hosts.OpenAsync(host.Via, cancellationToken);
-            bool hasOwnConfig = InitialClusterState.AreEquivalent(KubeadmConfigWriter.Write(topology, member), host.KubeadmConfig);
             bool hasOwnKubeletFiles =
                 await HasOwnKubeletFilesAsync(session, new(topology, member, session.HostName, ""), cancellationToken);
-            return (hasOwnConfig ? EtcdUnmanagedFiles.None : EtcdUnmanagedFiles.KubeadmConfig)
+            return (HasOwnConfig(topology, host) ? EtcdUnmanagedFiles.None : EtcdUnmanagedFiles.KubeadmConfig)
                 | (hasOwnKubeletFiles ? EtcdUnmanagedFiles.None : EtcdUnmanagedFiles.Kubelet);
         }));
         return all.Aggregate((some, more) => some | more);
     }
+
+    private static bool HasOwnConfig(EtcdTopology topology, ObservedHost host) => InitialClusterState.AreEquivalent(
+        KubeadmConfigWriter.Write(topology, topology.Members.First(m => m.Name == NameOf(host))), host.KubeadmConfig);
 
     private static async Task<bool> HasOwnKubeletFilesAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {

@@ -32,6 +32,14 @@ internal static class ClusterMeasurement
         Dictionary<string, string> names = members.Zip(pages)
             .SelectMany(m => m.Second?.Labels("etcd_server_id", "server_id").Select(id => (Id: id, m.First.Name)) ?? [])
             .DistinctBy(m => m.Id).ToDictionary(m => m.Id, m => m.Name);
+        if (names.Count < topology.Members.Count && members.Where((_, i) => pages[i] is not null).FirstOrDefault() is { } answering)
+        {
+            foreach (EtcdClusterMember peer in await ListAsync(topology, answering, etcd, cancellationToken))
+            {
+                names.TryAdd(peer.Id, peer.Name.Length > 0 ? peer.Name : peer.Id);
+            }
+        }
+
         return [.. members.Zip(pages).SelectMany(m => m.Second is null ? [] : Rows(topology, m.First, m.Second, names))];
 
         Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> onFailure) => Task.WhenAll(members.Select(async (member, i) =>
@@ -99,6 +107,20 @@ internal static class ClusterMeasurement
         }
 
         return listener.IsWildcard ? listener with { Host = "127.0.0.1" } : listener;
+    }
+
+    // The metrics can be read without a client certificate, but the member list cannot.
+    private static async Task<IReadOnlyList<EtcdClusterMember>> ListAsync(
+        EtcdTopology topology, EtcdMember member, EtcdClusterClient etcd, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await etcd.MembersAsync(topology, member, cancellationToken) ?? [];
+        }
+        catch (EtcdCertificateException)
+        {
+            return [];
+        }
     }
 
     private static async Task<MetricsPage> ReadAsync(

@@ -48,14 +48,8 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         yield return Row(
             UpgradeCheckKind.Version, Versions(view),
             Running(view).Select(m => m.Version).Distinct().Count() > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
-        yield return RollbackRemedy(version) is { } remedy
-            ? Row(
-                UpgradeCheckKind.UpgradePath,
-                $"all members run etcd {_oldest} or newer, and the requested etcd {version} cannot start with the members' data",
-                EtcdCheckSeverity.Error, remedy)
-            : Row(
-                UpgradeCheckKind.UpgradePath, upgrade.Description,
-                Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
+        yield return DowngradeRefusal(version) ?? Row(
+            UpgradeCheckKind.UpgradePath, upgrade.Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return CheckArguments();
         if (Now.ImageDigest is not null && desired.ImageDigest is null)
         {
@@ -113,8 +107,8 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         return Row(UpgradeCheckKind.Health, "all members are healthy, and no alarm is active");
     }
 
-    // Returns advice if the version is too old to start with the cluster's data; otherwise null.
-    private string? RollbackRemedy(Version version)
+    // Returns an error if this command cannot convert the cluster's data for the version; otherwise null.
+    private UpgradeCheck? DowngradeRefusal(Version version)
     {
         if (!upgrade.DowngradesData)
         {
@@ -122,22 +116,33 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         }
 
         const string Snapshot = "The data from before the upgrade can only be restored from a snapshot.";
-        IReadOnlyList<Version> path = EtcdUpgrade.Rollback(Running(view).Max(m => m.Version)!, version);
+        string newerData = $"all members run etcd {_oldest} or newer, and the requested etcd {version} cannot start with the members' data";
+        Version newest = Running(view).Max(m => m.Version)!;
+        IReadOnlyList<Version> path = EtcdUpgrade.Rollback(newest, version);
         Version[] reachable = [.. path.Where(v => v.Minor >= EtcdUpgrade.FirstWithDowngrade - 1)];
         if (reachable.Length < path.Count)
         {
             string alternative = reachable.Length == 0
                 ? ""
                 : $"Update-EtcdCluster -Downgrade can reach {string.Join(", then ", reachable.AsEnumerable())}. ";
-            return "Only etcd 3.6 and newer can convert their data for the previous minor version. " + alternative + Snapshot;
+            return Refusal(
+                newerData, "Only etcd 3.6 and newer can convert their data for the previous minor version. " + alternative + Snapshot);
         }
 
         if (path.Count > 1)
         {
-            return $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", path)}.";
+            return Refusal(
+                $"EtcdHa downgrades along the upgrade path in reverse, one version in each run, and the upgrade from etcd {version} to "
+                    + $"{newest} leads through {string.Join(" and ", path.SkipLast(1).Reverse())}",
+                $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", path)}.");
         }
 
-        return upgrade.MayDowngrade ? null : "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot;
+        return upgrade.MayDowngrade
+            ? null
+            : Refusal(newerData, "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot);
+
+        static UpgradeCheck Refusal(string finding, string remedy)
+            => Row(UpgradeCheckKind.UpgradePath, finding, EtcdCheckSeverity.Error, remedy);
     }
 
     private async Task<IReadOnlyList<UpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
@@ -160,7 +165,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
                 : Row(UpgradeCheckKind.Authentication, "authentication is disabled")));
         }
 
-        if (upgrade.DowngradesData && RollbackRemedy(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
+        if (upgrade.DowngradesData && DowngradeRefusal(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
         {
             string target = VersionOf(desired)!.ToString(2);
             rows.Add(await QueryAsync(UpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(

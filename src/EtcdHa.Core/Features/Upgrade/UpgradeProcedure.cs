@@ -365,8 +365,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         await EndRecordIfOneVersionAsync(cancellationToken);
         if (state.Held is { } held)
         {
+            string change = Context.Staging.IsDowngrading ? "downgrade" : "upgrade";
             Context.Events.Warn(
-                $"{held} keeps its version. To finish the upgrade, run the same command without -HoldLast.", FollowUps.RollBackUpgrade);
+                $"{held} keeps its version. To finish the {change}, run the same command without -HoldLast.", FollowUps.RollBackUpgrade);
             return;
         }
 

@@ -58,7 +58,12 @@ done
 [ -x "$tool" ] || end 1 'etcdctl is neither in /usr/local/bin beside etcd, nor in /usr/bin or /opt/bin on the host'
 
 [ -n "$client" ] || end 1 'the host has no client certificate for etcd'
-export LC_ALL=C ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$ca_file"
+# etcdctl 3.3 and older use the v2 API by default. etcdctl 3.6 and newer warn about the variable.
+case $(ETCDCTL_API=3 "$tool" version 2>/dev/null) in
+    *'etcdctl version: 3.'[0-3].*) export ETCDCTL_API=3 ;;
+    *) unset ETCDCTL_API ;;
+esac
+export LC_ALL=C ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$ca_file"
 export ETCDCTL_CERT="$client" ETCDCTL_KEY="$client_key"
 output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
 leader=$(field Leader)
