@@ -147,6 +147,39 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task A_CA_with_a_negative_serial_number_is_not_imported_and_not_installed_but_serves_an_existing_cluster()
+    {
+        string ca = await CreateCaAsync();
+        string negative = OddCertificate.Of(File.ReadAllText(ca + ".crt"), File.ReadAllText(ca + ".key"));
+        Import(ca);
+        string staged = File.ReadAllText(_staging.CaCertificatePath);
+        File.WriteAllText(ca + ".crt", negative);
+
+        EtcdCertificateException refused =
+            Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Import(ca + ".crt", ca + ".key", Now, force: true));
+        Wording.Approve(refused.Message);
+        Assert.Equal(("CertificateUnsupported", staged), (refused.ErrorId, File.ReadAllText(_staging.CaCertificatePath)));
+
+        File.WriteAllText(_staging.CaCertificatePath, negative);
+        Assert.Equal("CertificateUnsupported", Assert.Throws<EtcdCertificateException>(() => Missing(_topology)).ErrorId);
+        Assert.NotEmpty(Missing(_topology with { ClusterId = "beef" }));
+
+        IReadOnlyList<string> Missing(EtcdTopology topology) => _staging.Certificates(topology, topology.Members[0], Now).Missing();
+    }
+
+    [Fact]
+    public async Task A_leaf_with_a_negative_serial_number_is_refused_and_not_staged()
+    {
+        string ca = await CreateCaAsync();
+        Action import = await SignedAsync(ca, KubeadmCertificates.ServerName, "-copy_extensions", "copy");
+        string signed = _temporary["signed.crt"];
+        File.WriteAllText(signed, OddCertificate.Of(File.ReadAllText(signed), File.ReadAllText(ca + ".key")));
+
+        Wording.Mentions(Assert.Throws<EtcdCertificateException>(import).Message, "negative serial number");
+        Assert.False(File.Exists(_staging.CertificatePath(_topology.Members[0], KubeadmCertificates.ServerName)));
+    }
+
+    [Fact]
     public async Task A_leaf_with_a_critical_extension_that_etcd_does_not_know_is_refused()
     {
         string ca = await CreateCaAsync();

@@ -65,6 +65,57 @@ public sealed class FindingTests
     }
 
     [Theory]
+    [InlineData(true, "Update-EtcdCertificate")]
+    [InlineData(false, "")]
+    public void Members_that_refuse_the_client_certificate_lead_to_that_certificate_and_not_to_the_network(bool hasCaKey, string cmdlet)
+    {
+        ClusterFacts running = WithHealth(
+            Healthy,
+            h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, Error = "refused", IsClientRefused = true });
+        EtcdQuorum refusing = running.Quorum with
+        {
+            IsMemberListKnown = false,
+            Members =
+                [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
+        };
+        ClusterFacts facts = running.With(running.View with { Quorum = refusing, Leader = null });
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts with { Comparison = [], Staged = facts.Staged with { HasCaKey = hasCaKey } });
+
+        Assert.Equal(cmdlet, Assert.Single(status.NextSteps).Cmdlet);
+        Wording.Approve([Assert.Single(status.Findings, f => f.Id == QuorumUnknown).Evidence, status.NextSteps[0].Description]);
+    }
+
+    [Theory]
+    [InlineData(KubeadmCertificates.CaName, "Update-EtcdCertificateAuthority")]
+    [InlineData(KubeadmCertificates.ServerName, "Update-EtcdCertificate")]
+    public void A_certificate_that_only_an_old_etcd_accepts_is_reported_with_the_command_that_replaces_it(string name, string cmdlet)
+    {
+        using PemWithKey other = Make.Ca();
+        string odd = OddCertificate.Of(other.Pem, Make.KeyText(other));
+        ClusterFacts facts = WithLastHost(Healthy, host => host with
+        {
+            Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [name] = new(host.Ca!.Pem + odd, Make.Now) },
+        });
+
+        EtcdFinding finding = Assert.Single(ClusterStatus.Of(facts).Findings, f => f.Id == CertificateInvalid);
+
+        Assert.Equal(cmdlet, Assert.Single(finding.Actions).Cmdlet);
+        Wording.Approve(finding.Evidence);
+    }
+
+    [Theory]
+    [InlineData("3.5.16", false, "an upgrade")]
+    [InlineData("3.5.16", true, "a downgrade")]
+    [InlineData("3.5.9", false, "a downgrade")]
+    public void An_unfinished_version_change_is_named_after_its_direction(string version, bool isDowngrade, string change)
+    {
+        ClusterFacts facts = WithHosts(Healthy, host => host with { Operations = [new UpgradeRecord(version, null, isDowngrade)] });
+
+        Wording.Mentions(Assert.Single(ClusterStatus.Of(facts).Findings, f => f.Id == UpgradeUnfinished).Evidence, change);
+    }
+
+    [Theory]
     [InlineData(true, Ok, 0)]
     [InlineData(false, Degraded, 0)]
     [InlineData(null, Ok, 1)]

@@ -119,6 +119,19 @@ public sealed class OtherToolInstructionsTests
         Wording.Mentions(refusal?.RecommendedAction, "infra2", command);
     }
 
+    [Theory]
+    [InlineData("3.3.17-0", "repair", "sudo env ETCDCTL_API=3 etcdctl --endpoints", "sudo etcdctl")]
+    [InlineData("3.3.17-0", "restore a snapshot", "env ETCDCTL_API=3 etcdctl snapshot restore", "--bump-revision")]
+    [InlineData("3.4.27-0", "restore a snapshot", "--bump-revision", "etcdutl")]
+    [InlineData("3.4.27-0", "repair", "sudo etcdctl --endpoints", "ETCDCTL_API")]
+    public void The_commands_for_an_old_etcd_use_only_what_that_version_has(string tag, string request, string present, string absent)
+    {
+        string text = ManagerRule.Instructions(Services with { Topology = Services.Topology with { ImageTag = tag } }, Requests[request]);
+
+        Assert.Contains(present, text, StringComparison.Ordinal);
+        Assert.DoesNotContain(absent, text, StringComparison.Ordinal);
+    }
+
     private static ClusterFacts FactsOf(EtcdManager manager) => manager == EtcdManager.Kubeadm ? Stacked : Services;
 
     private static IEnumerable<(string Name, string Text)> Refusals(EtcdManager manager) =>

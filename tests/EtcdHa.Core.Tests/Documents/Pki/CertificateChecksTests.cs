@@ -169,7 +169,7 @@ public sealed class CertificateChecksTests : IDisposable
         string With(X509Extension extension) => Foreign.Ca(key, "CN=x", more: extension).ExportCertificatePem();
 
         Assert.Equal("CertificateNotCa", ErrorOf(With(new X509EnhancedKeyUsageExtension(server, false)), null, Make.Now));
-        Assert.Equal("CertificateNotCa", ErrorOf(With(new X509Extension("1.2.3.4", [5, 0], critical: true)), null, Make.Now));
+        Assert.Equal("CertificateUnsupported", ErrorOf(With(new X509Extension("1.2.3.4", [5, 0], critical: true)), null, Make.Now));
         Assert.Empty(CertificateChecks.CheckCa(With(new X509EnhancedKeyUsageExtension(both, false)), null, Make.Now));
         Assert.Empty(CertificateChecks.CheckCa(With(new X509Extension("1.2.3.4", [5, 0], critical: false)), null, Make.Now));
     }

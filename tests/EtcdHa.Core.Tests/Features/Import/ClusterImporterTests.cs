@@ -48,6 +48,16 @@ public sealed class ClusterImporterTests
     }
 
     [Fact]
+    public async Task A_default_image_tag_that_an_upgrade_has_pinned_leaves_the_kubeadm_configuration_managed()
+    {
+        await using TestCluster cluster = await BuiltAsync(1, t => t with { ImageTag = EtcdImage.TagOf(t) });
+
+        EtcdTopology found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster)).Topology;
+
+        Assert.Equal((EtcdUnmanagedFiles.None, cluster.Topology.ImageTag), (found.Unmanaged, found.ImageTag));
+    }
+
+    [Fact]
     public async Task Extra_arguments_keep_the_order_of_the_kubeadm_configuration_when_the_manifest_sorts_them()
     {
         EtcdNameValue[] arguments = [new("quota-backend-bytes", "8589934592"), new("auto-compaction-retention", "1h")];

@@ -73,6 +73,21 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
+    public void A_downgrade_that_skips_a_required_patch_release_is_refused_with_the_rule()
+    {
+        EtcdTopology now = Topology with { ImageTag = "3.7.0-0" };
+        var update = new ClusterUpgrade(View(now, "3.7.0", "3.7.0", "3.7.0"), UpgradePath.Desired(now, "3.6.8", null), "/staging")
+        {
+            MayDowngrade = true,
+        };
+
+        string finding = Row(update, UpgradeCheckKind.UpgradePath).Finding;
+
+        Wording.Mentions(finding, "3.6.11");
+        Wording.Approve(finding);
+    }
+
+    [Fact]
     public void A_started_downgrade_can_be_resumed_or_rolled_back()
     {
         EtcdTopology now = Topology with { ImageTag = "3.5.33-0" };

@@ -41,6 +41,17 @@ public sealed class BackupScriptTests
         Assert.Equal(leader == 1 ? $"put /etcdha/last-backup 1 {Now}\n" : "", host.Read("/run/writes"));
     }
 
+    [Theory]
+    [InlineData("3.3.17", "3")]
+    [InlineData("3.6.8", "")]
+    public async Task Only_an_etcdctl_that_defaults_to_the_v2_API_gets_ETCDCTL_API(string version, string api)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/run/version", version);
+
+        Assert.Equal((0, api), (await RunAsync(host, leader: 1, ""), host.Read("/run/api")));
+    }
+
     [Fact]
     public async Task A_leader_whose_backup_fails_deletes_its_record()
     {
@@ -218,8 +229,10 @@ public sealed class BackupScriptTests
                 endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision {revision} DBSize 4 IsLearner false ;;
                 get) if [ "$2" = {ClusterUid.Key} ]; then cat /run/uid 2>/dev/null || echo {Uid}; else echo '{record}'; fi ;;
                 snapshot) [ ! -e /run/save-fails ] && printf data > "$3" && cat /run/checksum >> "$3" ;;
+                version) [ "$ETCDCTL_API" = 3 ] && echo "etcdctl version: $(cat /run/version 2>/dev/null || echo 3.5.16)" ;;
                 *) echo "$*" >> /run/writes ;;
-            esac
+            esac || exit
+            [ "$1" != snapshot ] || printf %s "$ETCDCTL_API" > /run/api
             """, "755");
         File.WriteAllBytes(host["/run/checksum"], SHA256.HashData("data"u8));
         File.CreateSymbolicLink(host["/run/etcd"], "/usr/bin/dash");

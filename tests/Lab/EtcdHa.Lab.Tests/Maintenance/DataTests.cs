@@ -32,5 +32,9 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(Enum.GetValues<EtcdMetric>(), measured.Select(m => m.Key).Order());
         Assert.Equal(6, measured[EtcdMetric.PeerRoundTrip].Count());
         Assert.All(measured[EtcdMetric.PeerRoundTrip], m => Assert.Contains(m.Peer, Hosts.Select(h => h.Name)));
+        Assert.Equal(
+            Hosts.Skip(1).Select(h => h.Name),
+            Run<EtcdMeasurement>($"$topology | Measure-EtcdCluster -StagingPath $staging -Member {Hosts[0].Name}")
+                .Where(m => m.Metric == EtcdMetric.PeerRoundTrip).Select(m => m.Peer).Order());
     }
 }
