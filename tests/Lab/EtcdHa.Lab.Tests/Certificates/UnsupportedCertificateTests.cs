@@ -11,6 +11,8 @@ public sealed class UnsupportedCertificateTests(LabCluster cluster) : LabTest(cl
     [LabFact]
     public void A_cluster_with_negative_serial_numbers_is_imported_and_backed_up_and_cannot_be_upgraded_until_its_CA_is_rotated()
     {
+        // This records the cluster's UID on the hosts. Without a record, the import would derive another UID from the changed CA.
+        Run($"$topology | Update-EtcdCertificate -StagingPath $staging -Member {Hosts[0].Name} -Name etcd/server").RequireNoErrors();
         string ca = InStaging("openssl x509 -in pki/etcd/ca.crt -key pki/etcd/ca.key -set_serial -5 -preserve_dates");
         foreach (LabHost host in Hosts)
         {
