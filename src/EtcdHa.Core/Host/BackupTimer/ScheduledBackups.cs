@@ -124,7 +124,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     {
         if (answer.Value("backup-copy-error") is { Length: > 0 } error)
         {
-            return error;
+            return Redaction.Line(error);
         }
 
         // A backup can stay in the queue without a recorded error, for example after a power failure during the copy.
