@@ -1,14 +1,11 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>
-/// Reads the end of etcd's container log, to explain why etcd exited or does not start. The runtime wraps each line in the CRI format or in
-/// Docker's JSON format. etcd's message inside is capnslog text or JSON, which is optional in etcd 3.4 and the default from 3.5 on.
-/// </summary>
+/// <summary>Explains from the end of etcd's container log why etcd exited or does not start.</summary>
 internal static partial class EtcdLog
 {
     /// <summary>Older errors in the log of a running etcd are unlikely to explain its current state.</summary>
@@ -18,10 +15,9 @@ internal static partial class EtcdLog
 
     // Reads the two newest log files, because a container that has just restarted has logged little. A file that has not changed for 10
     // minutes does not explain a current failure.
-    private const string Script = """
+    private static readonly string Script = ContainerLog.Functions + """
         date '+log-time|%s'
-        find -L /var/log/pods -path '*/etcd/*.log' -mmin -10 2>/dev/null | xargs -r ls -1tr 2>/dev/null | tail -n 2 |
-        while IFS= read -r log; do
+        newest_logs 2 -mmin -10 | while IFS= read -r log; do
             tail -c 32768 -- "$log" | sed 's/^/etcd-log|/'
             echo
         done
@@ -41,13 +37,6 @@ internal static partial class EtcdLog
         "invalid freelist page", "already freed", "Page expected to be", "invalid page type", "unexpected type/flags",
         "fatal error: fault",
     ];
-
-    private enum Level
-    {
-        Other,
-        Error,
-        Fatal,
-    }
 
     /// <param name="maxAge">Older lines, by the host's clock, are ignored.</param>
     public static HostQuery<string> Query(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge = null)
@@ -74,8 +63,7 @@ internal static partial class EtcdLog
     /// <returns>The flag as a manifest has it, or an empty text if etcd names no flag; and the error.</returns>
     public static (string Flag, string Error)? RejectedFlag(IEnumerable<string> lines)
     {
-        string? error = WholeLines(lines).Select(line => Parse(line).Text)
-            .LastOrDefault(text => FlagError().IsMatch(text) || InvalidFlags().IsMatch(text));
+        string? error = Parse(lines).LastOrDefault(line => line.IsFlagError || InvalidFlags().IsMatch(line.Text))?.Text;
         if (error is null)
         {
             return null;
@@ -101,7 +89,8 @@ internal static partial class EtcdLog
     }
 
     /// <summary>Returns the lines written at or after the given time, according to the container runtime's timestamps.</summary>
-    public static IEnumerable<string> Since(IEnumerable<string> lines, DateTimeOffset time) => lines.Where(line => TimeOf(line) >= time);
+    public static IEnumerable<string> Since(IEnumerable<string> lines, DateTimeOffset time)
+        => lines.Where(line => ContainerLines.TimeOf(line) >= time);
 
     /// <summary>
     /// Returns at most two messages that explain why etcd exited or is failing, joined by <c>"; "</c>; empty if there is none.
@@ -110,9 +99,9 @@ internal static partial class EtcdLog
     /// <param name="isRunning">If etcd is running, only errors are returned.</param>
     public static string LastErrors(IEnumerable<string> lines, bool isRunning)
     {
-        (Level Level, string Text)[] messages = [.. WholeLines(lines).Select(Parse).Where(l => l.Text.Length > 0)];
-        Level worst = messages.Length == 0 ? Level.Other : messages.Max(l => l.Level);
-        if (worst != Level.Other)
+        LogLine[] messages = [.. Parse(lines).Where(l => l.Text.Length > 0)];
+        EtcdLogLevel? worst = messages.Max(l => l.Level);
+        if (worst >= EtcdLogLevel.Error)
         {
             return RemoteText.LastDistinct(messages.Where(l => l.Level == worst).Select(l => l.Text), MaximumLines);
         }
@@ -122,7 +111,7 @@ internal static partial class EtcdLog
             return "";
         }
 
-        string? flagError = messages.Select(l => l.Text).FirstOrDefault(text => FlagError().IsMatch(text));
+        string? flagError = messages.FirstOrDefault(l => l.IsFlagError)?.Text;
         return flagError ?? RemoteText.LastDistinct(messages.Select(l => l.Text), 1);
     }
 
@@ -133,80 +122,7 @@ internal static partial class EtcdLog
     /// <summary>Whether messages from <see cref="LastErrors"/> say that etcd cannot open the member's data because it is damaged.</summary>
     public static bool ReportsDamage(string errors) => DamageMessages.Any(words => errors.Contains(words, StringComparison.Ordinal));
 
-    // The Go runtime writes a crash message in several pieces, which the container runtime may log as partial lines.
-    private static IEnumerable<string> WholeLines(IEnumerable<string> lines)
-    {
-        string text = "";
-        foreach (string line in lines)
-        {
-            text += Unwrap(line);
-            if (!Cri().Match(line).Groups["partial"].Success)
-            {
-                yield return text;
-                text = "";
-            }
-        }
-
-        yield return text;
-    }
-
-    private static DateTimeOffset? TimeOf(string line)
-    {
-        string? text = Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time");
-        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out DateTimeOffset written) ? written : null;
-    }
-
-    private static string Unwrap(string line)
-        => Cri().Match(line) is { Success: true } cri ? line[cri.Length..]
-            : Json(line) is { } docker && docker.TryGetValue("log", out string? text) ? text.TrimEnd('\n')
-            : line;
-
-    private static (Level Level, string Text) Parse(string line)
-    {
-        if (Json(line) is { } zap && zap.TryGetValue("level", out string? level) && zap.TryGetValue("msg", out string? message))
-        {
-            Level severity = level switch
-            {
-                "fatal" or "panic" or "dpanic" => Level.Fatal,
-                "error" => Level.Error,
-                _ => Level.Other,
-            };
-            return (severity, zap.TryGetValue("error", out string? error) ? $"{message}: {error}" : message);
-        }
-
-        Match capnslog = Capnslog().Match(line);
-        return capnslog.Success
-            ? (capnslog.Groups[1].Value switch { "C" => Level.Fatal, "E" => Level.Error, _ => Level.Other }, line[capnslog.Length..])
-            : (GoCrash().IsMatch(line) ? Level.Fatal : Level.Other, line.Trim());
-    }
-
-    // Returns the string properties of a JSON object; null if the line is not a JSON object or is truncated.
-    private static Dictionary<string, string>? Json(string line)
-    {
-        if (!line.StartsWith('{'))
-        {
-            return null;
-        }
-
-        try
-        {
-            using var document = JsonDocument.Parse(line);
-            return document.RootElement.EnumerateObject().Where(p => p.Value.ValueKind == JsonValueKind.String)
-                .DistinctBy(p => p.Name).ToDictionary(p => p.Name, p => p.Value.GetString()!, StringComparer.Ordinal);
-        }
-        catch (Exception e) when (e is JsonException or InvalidOperationException)
-        {
-            return null;
-        }
-    }
-
-    // The prefix of the CRI log format, such as "2026-11-26T15:14:42.123456789Z stderr F text". F is a full line, and P a partial line.
-    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ (?:stdout|stderr) (?:F|(?<partial>P)) ")]
-    private static partial Regex Cri();
-
-    // The error of Go's flag package for an invalid flag. etcd's usage text follows it.
-    [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value )")]
-    private static partial Regex FlagError();
+    private static IEnumerable<LogLine> Parse(IEnumerable<string> lines) => ContainerLines.Join(lines).Select(LogLine.Parse);
 
     // Matches the error for flags that can be parsed but are invalid together (etcdmain/etcd.go).
     [GeneratedRegex("^(failed to verify|error verifying) flags")]
@@ -217,12 +133,4 @@ internal static partial class EtcdLog
 
     [GeneratedRegex(@":([0-9]{1,5}): bind: address already in use")]
     private static partial Regex AddressInUse();
-
-    // Matches the line with which the Go runtime reports a crash. A stack trace follows it.
-    [GeneratedRegex("^(panic|fatal error): ")]
-    private static partial Regex GoCrash();
-
-    // The prefix of etcd's older log format (github.com/coreos/pkg/capnslog), such as "2019-06-11 12:03:35.456789 C | package: text".
-    [GeneratedRegex(@"^\d{4}-\d\d-\d\d [\d:.]+ ([A-Z]) \| (?:[\w/.-]+: )?")]
-    private static partial Regex Capnslog();
 }

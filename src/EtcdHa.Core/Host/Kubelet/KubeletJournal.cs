@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
@@ -15,11 +17,11 @@ internal static partial class KubeletJournal
     /// <param name="journal">Oldest first. It can span several starts of a crashing kubelet.</param>
     public static string Excerpt(string journal)
     {
-        (string Severity, string Text)[] lines = [.. journal.Split('\n').Where(l => !string.IsNullOrWhiteSpace(l)).Select(Parse)];
-        if (lines.Any(l => l.Severity is "E" or "F"))
+        LogLine[] lines = [.. journal.Split('\n').Where(l => !string.IsNullOrWhiteSpace(l)).Select(LogLine.Parse)];
+        if (lines.Any(l => l.Level >= EtcdLogLevel.Error))
         {
             // A line without a klog header has no severity, and is kept.
-            lines = [.. lines.Where(l => l.Severity is "E" or "F" or "")];
+            lines = [.. lines.Where(l => l.Level is null or >= EtcdLogLevel.Error)];
         }
 
         return RemoteText.LastDistinct(lines.Select(l => l.Text), MaximumLines);
@@ -30,19 +32,9 @@ internal static partial class KubeletJournal
         from line in journal
         let error = PodError().Match(line)
         where error.Success
-        select RemoteText.Clean(error.Groups["reason"].Value.Replace("\\", "", StringComparison.Ordinal));
-
-    private static (string Severity, string Text) Parse(string line)
-    {
-        Match header = KlogHeader().Match(line);
-        return header.Success ? (header.Groups[1].Value, line[header.Length..]) : ("", line);
-    }
+        select RemoteText.Clean(Redaction.Line(error.Groups["reason"].Value).Replace("\\", "", StringComparison.Ordinal));
 
     // Kubernetes 1.21 changed this message of pod_workers.go from text to key-value pairs.
     [GeneratedRegex(@"Error syncing pod(, skipping"" err=""(?<reason>.*)"" pod=| .*, skipping: (?<reason>.*))")]
     private static partial Regex PodError();
-
-    // Matches the header of a kubelet log line. The format is "Lmmdd hh:mm:ss.uuuuuu threadid file:line] text" (k8s.io/klog).
-    [GeneratedRegex(@"^([IWEF])\d{4} [\d:.]+\s+\d+ [^\]]+\] ")]
-    private static partial Regex KlogHeader();
 }
