@@ -28,6 +28,7 @@
         'Get-EtcdCertificate'
         'Get-EtcdCluster'
         'Get-EtcdImage'
+        'Get-EtcdLog'
         'Get-EtcdMember'
         'Get-EtcdMemberIdentity'
         'Get-EtcdPlan'

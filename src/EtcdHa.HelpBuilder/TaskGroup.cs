@@ -52,7 +52,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link B
             new("Monitoring etcd", Etcd + "op-guide/monitoring/"),
             [
                 "Get-EtcdCluster", "Test-EtcdClusterHealth", "Get-EtcdMember", "Compare-EtcdCluster", "Measure-EtcdCluster",
-                "Export-EtcdStatus", "Format-EtcdHealth",
+                "Get-EtcdLog", "Export-EtcdStatus", "Format-EtcdHealth",
             ]),
         new(
             "Replace, add or remove a member",

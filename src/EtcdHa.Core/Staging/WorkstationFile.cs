@@ -3,7 +3,7 @@ using System.Text;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Reads and writes text files at paths that the operator chooses: topologies, plans, reports and configurations. These files hold no
+/// Reads and writes files at paths that the operator chooses: topologies, plans, reports and configurations. These files hold no
 /// secrets.
 /// </summary>
 internal static class WorkstationFile
@@ -53,13 +53,36 @@ internal static class WorkstationFile
     /// A new file gets its permissions from the umask, because the text is not secret. An existing file keeps its permissions. If
     /// <paramref name="keepEncoding"/> is true, an existing file also keeps its byte order mark.
     /// </remarks>
-    public static void WriteAtomically(string path, string text, bool keepEncoding = false)
+    public static void WriteAtomically(string path, string text, bool keepEncoding = false) => Replace(
+        path,
+        target => File.Exists(target) && FileRetry.ReadAllText(target) == text,
+        (temporary, target) =>
+        {
+            File.WriteAllText(temporary, text, keepEncoding ? EncodingOf(target) : new UTF8Encoding());
+            if (!OperatingSystem.IsWindows() && File.Exists(target))
+            {
+                File.SetUnixFileMode(temporary, File.GetUnixFileMode(target));
+            }
+        });
+
+    /// <summary>Like <see cref="WriteAtomically"/>, but only the owner can read the file, also if it replaces another one.</summary>
+    public static void WritePrivate(string path, byte[] content) => Replace(
+        path,
+        _ => false,
+        (temporary, _) =>
+        {
+            using FileStream file = StagingFiles.CreatePrivate(temporary);
+            file.Write(content);
+            file.Flush(flushToDisk: true);
+        });
+
+    private static void Replace(string path, Func<string, bool> isCurrent, Action<string, string> writeTemporary)
     {
         try
         {
             var file = new FileInfo(path);
             string target = file.LinkTarget is null ? path : file.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
-            if (File.Exists(target) && FileRetry.ReadAllText(target) == text)
+            if (isCurrent(target))
             {
                 return;
             }
@@ -68,12 +91,7 @@ internal static class WorkstationFile
             string temporary = $"{target}.{Guid.NewGuid():N}.tmp";
             try
             {
-                File.WriteAllText(temporary, text, keepEncoding ? EncodingOf(target) : new UTF8Encoding());
-                if (!OperatingSystem.IsWindows() && File.Exists(target))
-                {
-                    File.SetUnixFileMode(temporary, File.GetUnixFileMode(target));
-                }
-
+                writeTemporary(temporary, target);
                 FileRetry.Replace(temporary, target);
             }
             finally

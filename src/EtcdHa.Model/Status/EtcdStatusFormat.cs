@@ -14,4 +14,7 @@ public enum EtcdStatusFormat
 
     /// <summary>A self-contained report of one cluster, for people.</summary>
     Html,
+
+    /// <summary>A zip file with the status of one cluster, and with the logs, manifests and journals of its hosts.</summary>
+    SupportBundle,
 }

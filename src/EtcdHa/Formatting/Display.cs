@@ -61,12 +61,13 @@ public static class Display
             or EtcdQuorumVerdict.Deny or EtcdServingState.NotServing or EtcdSshHostKeyStatus.Changed or EtcdSshHostKeyStatus.Revoked
             or EtcdSnapshotIntegrity.Invalid or EtcdSnapshotHashCheck.Mismatch or >= EtcdCertificateState.SanMissing
             or >= EtcdMemberState.NotStarted and < EtcdMemberState.NotInTopology or >= EtcdDataState.NoMajority
-            or >= EtcdBackupScheduleState.Stale or EtcdClusterState.NoQuorum or EtcdPhaseOutcome.Failed => "Error",
+            or >= EtcdBackupScheduleState.Stale or EtcdClusterState.NoQuorum or EtcdPhaseOutcome.Failed
+            or >= EtcdLogLevel.Error => "Error",
         EtcdCheckSeverity.Warning or EtcdRunOutcome.Partial or EtcdRunOutcome.Stopped or EtcdRunState.Stopped
             or EtcdRunState.Interrupted or EtcdQuorumVerdict.Wait or EtcdServingState.Unknown or EtcdSshHostKeyStatus.Unknown
             or EtcdSshHostKeyStatus.Invalid or EtcdSnapshotIntegrity.NoChecksum or EtcdSnapshotHashCheck.Compacted
             or EtcdSnapshotHashCheck.Unknown or > EtcdCertificateState.Ok or EtcdMemberState.Unknown or > EtcdMemberState.Healthy
-            or EtcdDataState.Unknown or > EtcdBackupScheduleState.Ok or > EtcdClusterState.Ok => "Warning",
+            or EtcdDataState.Unknown or > EtcdBackupScheduleState.Ok or > EtcdClusterState.Ok or EtcdLogLevel.Warning => "Warning",
         _ => "",
     };
 

@@ -282,6 +282,13 @@
     <Column>Owner</Column>
     <Column Row="CommandAndStep">Command</Column>
   </Table>
+  <Table Type="EtcdLogEntry" Wrap="true">
+    <Column As="Moment" Width="20">Time</Column>
+    <Column Width="12">Member</Column>
+    <Column Width="7">Source</Column>
+    <Column Tone="true" Width="7">Level</Column>
+    <Column>Message</Column>
+  </Table>
   <Table Type="EtcdHostCheck" Wrap="true">
     <Column Tone="true">Severity</Column>
     <Column>Member</Column>

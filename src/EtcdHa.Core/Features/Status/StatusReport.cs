@@ -21,6 +21,10 @@ internal static class StatusReport
         return (text, ExitCode(sorted));
     }
 
+    /// <exception cref="EtcdTopologyException"><c>SingleClusterRequired</c>.</exception>
+    public static EtcdClusterStatus Only(IReadOnlyList<EtcdClusterStatus> clusters)
+        => clusters is [var only] ? only : throw new EtcdTopologyException(EtcdError.SingleClusterRequired, clusters.Count);
+
     /// <summary>Distinguishes clusters that have the same name.</summary>
     public static string Endpoint(EtcdClusterStatus cluster) => cluster.Topology.Members[0].ClientUrl(cluster.Topology);
 
@@ -62,13 +66,8 @@ internal static class StatusReport
 
     private static string Html(EtcdClusterStatus[] clusters)
     {
-        if (clusters is not [var only])
-        {
-            throw new EtcdTopologyException(EtcdError.SingleClusterRequired, clusters.Length);
-        }
-
         string version = typeof(StatusReport).Assembly.GetName().Version!.ToString(3);
-        return ReportHtml.Write(only, $"{Environment.UserName} on {Environment.MachineName}", version).TrimEnd();
+        return ReportHtml.Write(Only(clusters), $"{Environment.UserName} on {Environment.MachineName}", version).TrimEnd();
     }
 
     private static string Json(EtcdClusterStatus[] clusters) => ReportJson.Write(new

@@ -1,14 +1,21 @@
+using System.Security;
+using EtcdHa.Async;
 using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Ssh.Config;
+using EtcdHa.Core.Transport.Ssh.Connections;
+using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Exports cluster status for Prometheus or Nagios, or as JSON or HTML.</summary>
+/// <summary>Exports cluster status for monitoring, or as a report or a support bundle. The formats include Prometheus,
+/// Nagios, JSON and HTML.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is
-/// replaced atomically, but an HTML report only with -Force.</para>
+/// replaced atomically, but an HTML report or a support bundle only with -Force.</para>
 /// <para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that
 /// all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has
 /// lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code
@@ -31,6 +38,13 @@ namespace EtcdHa.Commands;
 /// is healthy, what needs attention, and which certificate expires first. It then shows the members, hosts, backups, pending changes,
 /// certificates, topology and files. For a complete report, use Get-EtcdCluster -Detailed. The report contains no secrets: private keys
 /// appear only as hashes, extra environment variables only by name, and passwords in etcd's extra arguments are omitted.</para>
+/// <para>A support bundle covers one cluster, and is a zip file that only you can read. It has the status as text, JSON and HTML, and the
+/// workstation's journal. For each member, the cmdlet logs in to the host and adds the last 10,000 log entries of etcd and of the kubelet,
+/// the manifest, the systemd units and the host's journal. If a host is unreachable, the cmdlet still writes the bundle, lists the host in
+/// omissions.txt, and writes a non-terminating error.</para>
+/// <para>The bundle has no private key, password or etcd value. The logs are redacted as by Get-EtcdLog. Manifests and units lose their
+/// comments, the values of environment variables, and the passwords and tokens in flags and URLs. The bundle does contain host names,
+/// addresses, user names and the names of etcd keys.</para>
 /// <para>See about_EtcdHa_UnattendedJobs.</para>
 /// </remarks>
 /// <example>
@@ -58,17 +72,24 @@ namespace EtcdHa.Commands;
 /// <code>$topology | Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path ./report.html</code>
 /// <para>Writes one HTML page.</para>
 /// </example>
+/// <example>
+/// <summary>Create a support bundle</summary>
+/// <code>$topology | Get-EtcdCluster -Detailed | Export-EtcdStatus -Format SupportBundle -Path ./support.zip</code>
+/// <para>Writes a zip file with the status, logs, manifests and journals. This also works when etcd is down.</para>
+/// </example>
 [Cmdlet(VerbsData.Export, "EtcdStatus", SupportsShouldProcess = true, DefaultParameterSetName = "Text")]
 [OutputType(typeof(string), typeof(FileInfo))]
-public sealed class ExportEtcdStatusCommand : PSCmdlet
+public sealed class ExportEtcdStatusCommand : AsyncCmdlet
 {
     private readonly List<EtcdClusterStatus> _clusters = [];
+    private SshConnectionLease? _connections;
+    private string? _confirmedBundle;
 
     /// <summary>The results of Get-EtcdCluster.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true), ValidateNotNull]
     public EtcdClusterStatus[] InputObject { get; set; } = [];
 
-    /// <summary>The output format: Json, Prometheus, Nagios or Html.</summary>
+    /// <summary>The output format: Json, Prometheus, Nagios, Html or SupportBundle. A support bundle needs -Path.</summary>
     [Parameter(Mandatory = true)]
     public EtcdStatusFormat Format { get; set; }
 
@@ -76,7 +97,9 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
     [Parameter(Mandatory = true, ParameterSetName = nameof(Path)), Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string? Path { get; set; }
 
-    /// <summary>Replaces an existing HTML report. Files in the other formats are always replaced, because monitoring jobs repeat.</summary>
+    /// <summary>
+    /// Replaces an existing HTML report or support bundle. Files in the other formats are always replaced, because monitoring jobs repeat.
+    /// </summary>
     [Parameter(ParameterSetName = nameof(Path))]
     public SwitchParameter Force { get; set; }
 
@@ -84,11 +107,90 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
     [Parameter(ParameterSetName = nameof(Path))]
     public SwitchParameter PassThru { get; set; }
 
+    /// <summary>The SSH user name and password, for a support bundle. The password is also used for sudo.</summary>
+    [Parameter(ParameterSetName = nameof(Path)), Credential]
+    public PSCredential? Credential { get; set; }
+
+    /// <summary>The password for sudo, for a support bundle. The default is the password of -Credential.</summary>
+    [Parameter(ParameterSetName = nameof(Path))]
+    public SecureString? SudoPassword { get; set; }
+
+    /// <summary>The passphrase of encrypted SSH private keys, for a support bundle. By default, the cmdlet prompts for it.</summary>
+    [Parameter(ParameterSetName = nameof(Path))]
+    public SecureString? KeyPassphrase { get; set; }
+
+    /// <inheritdoc/>
+    protected override void BeginProcessing()
+    {
+        if (Format != EtcdStatusFormat.SupportBundle)
+        {
+            foreach (string name in (string[])[nameof(Credential), nameof(SudoPassword), nameof(KeyPassphrase)])
+            {
+                this.RefuseParameter(name, "without -Format SupportBundle");
+            }
+
+            return;
+        }
+
+        if (Path is null)
+        {
+            this.Terminate(ErrorRecords.From(new EtcdTopologyException(EtcdError.BundlePathRequired), Format));
+        }
+
+        _connections = RunspaceConnections.Take();
+    }
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => _clusters.AddRange(InputObject);
 
     /// <inheritdoc/>
-    protected override void EndProcessing() => this.Require(Path, Export);
+    protected override void EndProcessing()
+    {
+        if (Format != EtcdStatusFormat.SupportBundle)
+        {
+            this.Require(Path, Export);
+            return;
+        }
+
+        this.Require(Path, () =>
+        {
+            StatusReport.Only(_clusters);
+            _confirmedBundle = ConfirmFile("Write the support bundle");
+        });
+        if (_confirmedBundle is not null)
+        {
+            base.EndProcessing();
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        _connections?.Dispose();
+    }
+
+    private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
+    {
+        EtcdTopology topology = _clusters[0].Topology;
+        var bundle = new SupportBundle(_clusters[0]);
+        var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
+        ISshConnector connector = _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
+        await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, topology));
+        await Task.WhenAll(topology.Members.Select(member => bundle.AddHostAsync(hosts, member, cancellationToken)));
+        WorkstationFile.WritePrivate(_confirmedBundle!, bundle.ToZip());
+        if (PassThru)
+        {
+            pipeline.WriteFile(_confirmedBundle!);
+        }
+
+        // The errors come last, so that the bundle is also written with -ErrorAction Stop.
+        var errors = new HostErrors(pipeline);
+        foreach ((EtcdMember member, EtcdHaException error) in bundle.Failures)
+        {
+            errors.Write(error, member.Name, member.Name);
+        }
+    }
 
     private void Export()
     {
@@ -102,13 +204,7 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
             return;
         }
 
-        string file = FilePaths.New(this, Path);
-        if (Format == EtcdStatusFormat.Html && !Force && File.Exists(file))
-        {
-            throw new EtcdStagingException(EtcdError.FileAlreadyExists, file);
-        }
-
-        if (!this.ConfirmChange(file, "Write the status"))
+        if (ConfirmFile("Write the status") is not { } file)
         {
             return;
         }
@@ -118,5 +214,18 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
         {
             FilePaths.Write(this, file);
         }
+    }
+
+    // Returns null if the user declines, and with -WhatIf.
+    private string? ConfirmFile(string action)
+    {
+        string file = FilePaths.New(this, Path!);
+        bool isKept = Format is EtcdStatusFormat.Html or EtcdStatusFormat.SupportBundle;
+        if (isKept && !Force && File.Exists(file))
+        {
+            throw new EtcdStagingException(EtcdError.FileAlreadyExists, file);
+        }
+
+        return this.ConfirmChange(file, action) ? file : null;
     }
 }

@@ -25,10 +25,15 @@ internal sealed class StackedNodes : IDisposable
     /// <param name="imageTag">By default the lab's newest etcd 3.5.</param>
     /// <param name="settings">More lines for the topology from which the manifests are generated.</param>
     /// <param name="canBootstrap">Whether the first node starts an empty cluster if it loses its data, as after kubeadm init.</param>
-    public StackedNodes(string root, int size = 3, string imageTag = "$lab.ImageTag", string settings = "", bool canBootstrap = true)
+    /// <param name="kubernetesVersion">By default the lab's.</param>
+    public StackedNodes(
+        string root, int size = 3, string imageTag = "$lab.ImageTag", string settings = "", bool canBootstrap = true,
+        string kubernetesVersion = "$lab.KubernetesVersion")
     {
         Hosts = LabEnvironment.Hosts(size);
-        using (var builder = OperatorFolder.Create(root + "/builder", string.Join(", ", Hosts.Select(h => $"{h}={h.Address}")), imageTag))
+        string members = string.Join(", ", Hosts.Select(h => $"{h}={h.Address}"));
+        string keyAlgorithm = kubernetesVersion == "$lab.KubernetesVersion" ? "ECDSA-P256" : "RSA-2048";
+        using (var builder = OperatorFolder.Create(root + "/builder", members, imageTag, kubernetesVersion, keyAlgorithm))
         {
             File.AppendAllText(builder.TopologyFile, settings);
             builder.Succeed(OperatorFolder.GuideSteps);

@@ -17,6 +17,7 @@ public sealed class MonitoringRunbookTests(OwnClusters clusters) : RunbookTest(c
         AwaitLeader();
 
         Assert.Contains("infra2", runbook.RunToEnd(), StringComparison.Ordinal);
+        Assert.True(File.Exists(Workstation.Folder + "/support.zip"));
     }
 
     [LabFact]

@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using EtcdHa.Completion;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host.Logs;
+using EtcdHa.Errors;
+
+namespace EtcdHa.Commands;
+
+/// <summary>Gets the logs of etcd and the kubelet from the members' hosts, merged by time.</summary>
+/// <remarks>
+/// <para>The cmdlet reads the logs over SSH, and changes nothing. It works when etcd is down, and needs no certificate. If a host is
+/// unreachable, the cmdlet writes a non-terminating error, and returns the entries of the other hosts.</para>
+/// <para>For a static pod, etcd's log consists of all files that the kubelet has kept in /var/log/pods, including rotated files and those
+/// of earlier containers. The kubelet deletes these files when the manifest is changed or removed. If systemd manages etcd, the log is the
+/// journal of etcd's unit. The kubelet's log is the journal of kubelet.service.</para>
+/// <para>The entries are sorted by the clocks of their hosts, oldest first. Times are in UTC. The cmdlet reads at most the newest 8 MiB of
+/// each log, and warns if you asked for older entries. A message is truncated after 8192 characters.</para>
+/// <para>The values in etcd requests, passwords, tokens, the values of environment variables and the credentials in URLs are replaced with
+/// (redacted). The names of etcd keys are kept.</para>
+/// <para>See about_EtcdHa_CheckHealth.</para>
+/// </remarks>
+/// <example>
+/// <summary>Show the recent warnings and errors of all members</summary>
+/// <code>$topology | Get-EtcdLog -Since 15m -Level Warning</code>
+/// <para>Returns the entries of the last 15 minutes that have the level Warning, Error or Fatal.</para>
+/// </example>
+/// <example>
+/// <summary>Find out why etcd has exited</summary>
+/// <code>$topology | Get-EtcdLog -Member infra0 -Previous -Tail 20</code>
+/// <para>Returns the last 20 lines that etcd logged before it exited.</para>
+/// </example>
+/// <example>
+/// <summary>Show only the kubelet's log</summary>
+/// <code>$topology | Get-EtcdLog -Member infra0 | Where-Object Source -EQ Kubelet</code>
+/// <para>Returns the kubelet's last 100 entries.</para>
+/// </example>
+/// <example>
+/// <summary>Follow the logs</summary>
+/// <code>$topology | Get-EtcdLog -Tail 0 -Wait</code>
+/// <para>Shows new entries until you press Ctrl+C.</para>
+/// </example>
+[Cmdlet(VerbsCommon.Get, "EtcdLog", DefaultParameterSetName = CurrentSet)]
+[OutputType(typeof(EtcdLogEntry))]
+public sealed class GetEtcdLogCommand : ClusterCommand
+{
+    private const string CurrentSet = "Current";
+    private const int DefaultTail = 100;
+
+    private EtcdTopology? _followed;
+
+    /// <summary>
+    /// Returns only the entries from this time on. Specify a date and time, or an age such as 90s, 15m or 2d. A time without a time zone is
+    /// in the time zone of this computer.
+    /// </summary>
+    [Parameter, TimeOrAge, PSDefaultValue(Help = "no limit")]
+    public DateTimeOffset? Since { get; set; }
+
+    /// <summary>
+    /// The number of entries to return from the end of each log, after -Since and -Level are applied. Each member has two logs: etcd's and
+    /// the kubelet's.
+    /// </summary>
+    [Parameter, ValidateRange(0, int.MaxValue), PSDefaultValue(Help = "100, or all with -Since")]
+    public int? Tail { get; set; }
+
+    /// <summary>The lowest level to return: Debug, Info, Warning, Error or Fatal.</summary>
+    [Parameter]
+    public EtcdLogLevel Level { get; set; }
+
+    /// <summary>
+    /// Returns only the log of the last etcd container or service process that has exited, and not the kubelet's log.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = nameof(Previous))]
+    public SwitchParameter Previous { get; set; }
+
+    /// <summary>
+    /// Keeps returning new entries until you press Ctrl+C, also when etcd restarts or its log is rotated. Entries appear after about three
+    /// seconds. If a connection is lost, the cmdlet writes an error, reconnects, and continues where it stopped. A host that is unreachable
+    /// at the start is not followed. This parameter takes only one cluster.
+    /// </summary>
+    [Parameter(ParameterSetName = CurrentSet)]
+    public SwitchParameter Wait { get; set; }
+
+    private protected override string Activity => "Reading the logs";
+    private protected override StagingUse Staging => StagingUse.None;
+
+    // The output of a cluster is held back until the earlier clusters have finished, which they never do with -Wait.
+    private protected override void Check(EtcdTopology topology)
+    {
+        _followed ??= topology;
+        if (Wait && !ReferenceEquals(_followed, topology))
+        {
+            throw new EtcdTopologyException(EtcdError.WaitNeedsOneCluster, _followed, topology);
+        }
+    }
+
+    private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        LogRequest request = new(Tail ?? (Since is null ? DefaultTail : int.MaxValue))
+        {
+            Since = Since ?? DateTimeOffset.MinValue,
+            Level = Level,
+            IsPrevious = Previous,
+            Follows = Wait,
+        };
+        ConcurrentQueue<(MemberLogs Logs, IReadOnlyList<EtcdLogEntry> Entries)> read = [];
+        await ForEachHostAsync(
+            cluster,
+            async (member, session, output, token) =>
+            {
+                var logs = new MemberLogs(cluster.Topology, member, request, output.Log.Warning);
+                read.Enqueue((logs, await logs.ReadAsync(session, token)));
+            },
+            cancellationToken);
+        cluster.Pipeline.WriteObjects(
+            read.SelectMany(host => host.Entries).OrderBy(entry => entry.Time).ThenBy(entry => entry.Member, StringComparer.Ordinal));
+        if (Wait)
+        {
+            var follower = new LogFollower(
+                cluster.Hosts,
+                cluster.Pipeline.WriteObject,
+                (member, error) => cluster.Pipeline.WriteError(ErrorRecords.From(error, member.Name, member.Name)));
+            await follower.RunAsync(read.Select(host => host.Logs), cancellationToken);
+        }
+    }
+}
