@@ -173,7 +173,7 @@ internal static class MemberFindings
 
     // The finding about the quorum knows no units, so this step is also offered without a quorum.
     private static Proposal StartUnit(EtcdMember member, string unit) => Proposals.Manual(
-        $"Run 'systemctl start {unit}' on the host of {member}. If etcd exits, 'journalctl -u {unit}' shows why.", member);
+        $"Run 'systemctl start {unit}' on the host of {member}. If etcd exits, Get-EtcdLog -Member {member} shows why.", member);
 
     private static Proposal FirstStep(Advice advice, InspectedHost host)
     {

@@ -46,7 +46,7 @@ internal sealed class KubeletCheck : IHostCheck
 
         CheckResult error = Error(
             EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
-            "Check journalctl -u kubelet on the host. The installation restarts the kubelet, and reports why it exits.");
+            "Read the kubelet's log with Get-EtcdLog. The installation restarts the kubelet, and reports why it exits.");
         return error with { IsFixedByInstall = true };
     }
 
