@@ -3990,17 +3990,19 @@
       <command:verb>Export</command:verb>
       <command:noun>EtcdStatus</command:noun>
       <maml:description>
-        <maml:para>Exports cluster status for Prometheus or Nagios, or as JSON or HTML.</maml:para>
+        <maml:para>Exports cluster status for monitoring, or as a report or a support bundle. The formats include Prometheus, Nagios, JSON and HTML.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is replaced atomically, but an HTML report only with -Force.</maml:para>
+      <maml:para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is replaced atomically, but an HTML report or a support bundle only with -Force.</maml:para>
       <maml:para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code is also 3 if the cmdlet received no input. A cluster with one member is always AtRisk, but counts as Ok here if it has no other problem.</maml:para>
       <maml:para>The JSON output has a key named schemaVersion. Its value stays 1 as long as later EtcdHa releases only add keys. The key named clusters holds one object for each cluster, starting with the cluster in the worst state. Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</maml:para>
       <maml:para>Each JSON cluster object has these keys: cluster (the cluster's name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize and dbSizeQuota (in bytes), lag (in Raft entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (when the cluster was queried).</maml:para>
       <maml:para>The Prometheus output consists of gauges whose names start with etcdha_cluster_. The gauges have two labels, "cluster" and "endpoint". A sample is omitted if its value is unknown. The gauge etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use the gauge etcdha_cluster_checked_timestamp_seconds to detect a metrics file that is no longer updated.</maml:para>
       <maml:para>The first line of the Nagios output shows the number of clusters in each state. The performance data on that line shows the lowest fault tolerance, the largest replication lag, the usage of the fullest database, and the days until the first certificate expires. If there are several clusters, one more line follows for each cluster that is not Ok.</maml:para>
       <maml:para>The HTML report covers one cluster, and is a self-contained page that works offline. It starts with a summary: whether the cluster is healthy, what needs attention, and which certificate expires first. It then shows the members, hosts, backups, pending changes, certificates, topology and files. For a complete report, use Get-EtcdCluster -Detailed. The report contains no secrets: private keys appear only as hashes, extra environment variables only by name, and passwords in etcd's extra arguments are omitted.</maml:para>
+      <maml:para>A support bundle covers one cluster, and is a zip file that only you can read. It has the status as text, JSON and HTML, and the workstation's journal. For each member, the cmdlet logs in to the host and adds the last 10,000 log entries of etcd and of the kubelet, the manifest, the systemd units and the host's journal. If a host is unreachable, the cmdlet still writes the bundle, lists the host in omissions.txt, and writes a non-terminating error.</maml:para>
+      <maml:para>The bundle has no private key, password or etcd value. The logs are redacted as by Get-EtcdLog. Manifests and units lose their comments, the values of environment variables, and the passwords and tokens in flags and URLs. The bundle does contain host names, addresses, user names and the names of etcd keys.</maml:para>
       <maml:para>See about_EtcdHa_UnattendedJobs.</maml:para>
     </maml:description>
     <command:syntax>
@@ -4021,13 +4023,14 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Format</maml:name>
           <maml:description>
-            <maml:para>The output format: Json, Prometheus, Nagios or Html.</maml:para>
+            <maml:para>The output format: Json, Prometheus, Nagios, Html or SupportBundle. A support bundle needs -Path.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Json</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Prometheus</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Nagios</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Html</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">SupportBundle</command:parameterValue>
           </command:parameterValueGroup>
           <command:parameterValue required="true" variableLength="false">EtcdStatusFormat</command:parameterValue>
           <dev:type>
@@ -4076,13 +4079,14 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Format</maml:name>
           <maml:description>
-            <maml:para>The output format: Json, Prometheus, Nagios or Html.</maml:para>
+            <maml:para>The output format: Json, Prometheus, Nagios, Html or SupportBundle. A support bundle needs -Path.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Json</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Prometheus</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Nagios</command:parameterValue>
             <command:parameterValue required="true" variableLength="false">Html</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">SupportBundle</command:parameterValue>
           </command:parameterValueGroup>
           <command:parameterValue required="true" variableLength="false">EtcdStatusFormat</command:parameterValue>
           <dev:type>
@@ -4106,7 +4110,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
-            <maml:para>Replaces an existing HTML report. Files in the other formats are always replaced, because monitoring jobs repeat.</maml:para>
+            <maml:para>Replaces an existing HTML report or support bundle. Files in the other formats are always replaced, because monitoring jobs repeat.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4124,6 +4128,42 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password, for a support bundle. The password is also used for sudo.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo, for a support bundle. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys, for a support bundle. By default, the cmdlet prompts for it.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
           <maml:name>WhatIf</maml:name>
@@ -4165,7 +4205,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Format</maml:name>
         <maml:description>
-          <maml:para>The output format: Json, Prometheus, Nagios or Html.</maml:para>
+          <maml:para>The output format: Json, Prometheus, Nagios, Html or SupportBundle. A support bundle needs -Path.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStatusFormat</command:parameterValue>
         <dev:type>
@@ -4189,7 +4229,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Replaces an existing HTML report. Files in the other formats are always replaced, because monitoring jobs repeat.</maml:para>
+          <maml:para>Replaces an existing HTML report or support bundle. Files in the other formats are always replaced, because monitoring jobs repeat.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4209,6 +4249,42 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>The SSH user name and password, for a support bundle. The password is also used for sudo.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo, for a support bundle. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys, for a support bundle. By default, the cmdlet prompts for it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
         <maml:name>WhatIf</maml:name>
@@ -4296,6 +4372,14 @@
         <dev:code>$topology | Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path ./report.html</dev:code>
         <dev:remarks>
           <maml:para>Writes one HTML page.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 5: Create a support bundle ----------</maml:title>
+        <dev:code>$topology | Get-EtcdCluster -Detailed | Export-EtcdStatus -Format SupportBundle -Path ./support.zip</dev:code>
+        <dev:remarks>
+          <maml:para>Writes a zip file with the status, logs, manifests and journals. This also works when etcd is down.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6470,6 +6554,619 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
+      <command:name>Get-EtcdLog</command:name>
+      <command:verb>Get</command:verb>
+      <command:noun>EtcdLog</command:noun>
+      <maml:description>
+        <maml:para>Gets the logs of etcd and the kubelet from the members' hosts, merged by time.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>The cmdlet reads the logs over SSH, and changes nothing. It works when etcd is down, and needs no certificate. If a host is unreachable, the cmdlet writes a non-terminating error, and returns the entries of the other hosts.</maml:para>
+      <maml:para>For a static pod, etcd's log consists of all files that the kubelet has kept in /var/log/pods, including rotated files and those of earlier containers. The kubelet deletes these files when the manifest is changed or removed. If systemd manages etcd, the log is the journal of etcd's unit. The kubelet's log is the journal of kubelet.service.</maml:para>
+      <maml:para>The entries are sorted by the clocks of their hosts, oldest first. Times are in UTC. The cmdlet reads at most the newest 8 MiB of each log, and warns if you asked for older entries. A message is truncated after 8192 characters.</maml:para>
+      <maml:para>The values in etcd requests, passwords, tokens, the values of environment variables and the credentials in URLs are replaced with (redacted). The names of etcd keys are kept.</maml:para>
+      <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-EtcdLog</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Since</maml:name>
+          <maml:description>
+            <maml:para>Returns only the entries from this time on. Specify a date and time, or an age such as 90s, 15m or 2d. A time without a time zone is in the time zone of this computer.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">DateTimeOffset</command:parameterValue>
+          <dev:type>
+            <maml:name>DateTimeOffset</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Tail</maml:name>
+          <maml:description>
+            <maml:para>The number of entries to return from the end of each log, after -Since and -Level are applied. Each member has two logs: etcd's and the kubelet's.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>100, or all with -Since</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Level</maml:name>
+          <maml:description>
+            <maml:para>The lowest level to return: Debug, Info, Warning, Error or Fatal.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Debug</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Info</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Warning</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Error</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Fatal</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdLogLevel</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdLogLevel</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Debug</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Wait</maml:name>
+          <maml:description>
+            <maml:para>Keeps returning new entries until you press Ctrl+C, also when etcd restarts or its log is rotated. Entries appear after about three seconds. If a connection is lost, the cmdlet writes an error, reconnects, and continues where it stopped. A host that is unreachable at the start is not followed. This parameter takes only one cluster.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Get-EtcdLog</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Previous</maml:name>
+          <maml:description>
+            <maml:para>Returns only the log of the last etcd container or service process that has exited, and not the kubelet's log.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Since</maml:name>
+          <maml:description>
+            <maml:para>Returns only the entries from this time on. Specify a date and time, or an age such as 90s, 15m or 2d. A time without a time zone is in the time zone of this computer.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">DateTimeOffset</command:parameterValue>
+          <dev:type>
+            <maml:name>DateTimeOffset</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Tail</maml:name>
+          <maml:description>
+            <maml:para>The number of entries to return from the end of each log, after -Since and -Level are applied. Each member has two logs: etcd's and the kubelet's.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>100, or all with -Since</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Level</maml:name>
+          <maml:description>
+            <maml:para>The lowest level to return: Debug, Info, Warning, Error or Fatal.</maml:para>
+          </maml:description>
+          <command:parameterValueGroup>
+            <command:parameterValue required="true" variableLength="false">Debug</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Info</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Warning</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Error</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Fatal</command:parameterValue>
+          </command:parameterValueGroup>
+          <command:parameterValue required="true" variableLength="false">EtcdLogLevel</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdLogLevel</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>Debug</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file etcd.yaml in the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Previous</maml:name>
+        <maml:description>
+          <maml:para>Returns only the log of the last etcd container or service process that has exited, and not the kubelet's log.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Since</maml:name>
+        <maml:description>
+          <maml:para>Returns only the entries from this time on. Specify a date and time, or an age such as 90s, 15m or 2d. A time without a time zone is in the time zone of this computer.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">DateTimeOffset</command:parameterValue>
+        <dev:type>
+          <maml:name>DateTimeOffset</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>no limit</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Tail</maml:name>
+        <maml:description>
+          <maml:para>The number of entries to return from the end of each log, after -Since and -Level are applied. Each member has two logs: etcd's and the kubelet's.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>100, or all with -Since</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Level</maml:name>
+        <maml:description>
+          <maml:para>The lowest level to return: Debug, Info, Warning, Error or Fatal.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdLogLevel</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdLogLevel</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>Debug</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Wait</maml:name>
+        <maml:description>
+          <maml:para>Keeps returning new entries until you press Ctrl+C, also when etcd restarts or its log is rotated. Entries appear after about three seconds. If a connection is lost, the cmdlet writes an error, reconnects, and continues where it stopped. A host that is unreachable at the start is not followed. This parameter takes only one cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members, unless the cmdlet requires a member name</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdLogEntry</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>One line of the log of etcd or the kubelet on a member's host.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: Show the recent warnings and errors of all members ----------</maml:title>
+        <dev:code>$topology | Get-EtcdLog -Since 15m -Level Warning</dev:code>
+        <dev:remarks>
+          <maml:para>Returns the entries of the last 15 minutes that have the level Warning, Error or Fatal.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Find out why etcd has exited ----------</maml:title>
+        <dev:code>$topology | Get-EtcdLog -Member infra0 -Previous -Tail 20</dev:code>
+        <dev:remarks>
+          <maml:para>Returns the last 20 lines that etcd logged before it exited.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: Show only the kubelet's log ----------</maml:title>
+        <dev:code>$topology | Get-EtcdLog -Member infra0 | Where-Object Source -EQ Kubelet</dev:code>
+        <dev:remarks>
+          <maml:para>Returns the kubelet's last 100 entries.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 4: Follow the logs ----------</maml:title>
+        <dev:code>$topology | Get-EtcdLog -Tail 0 -Wait</dev:code>
+        <dev:remarks>
+          <maml:para>Shows new entries until you press Ctrl+C.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>Monitoring etcd</maml:linkText>
+        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>

@@ -40,6 +40,7 @@
   - href: Get-EtcdMember.md
   - href: Compare-EtcdCluster.md
   - href: Measure-EtcdCluster.md
+  - href: Get-EtcdLog.md
   - href: Export-EtcdStatus.md
   - href: Format-EtcdHealth.md
 - name: Replace, add or remove a member
