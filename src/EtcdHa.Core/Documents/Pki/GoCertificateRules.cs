@@ -30,7 +30,7 @@ internal static partial class GoCertificateRules
     public static IEnumerable<string> NamedProblems(string name, string pem)
         => Problems(CertificateDocument.ReadAll(pem), name == KubeadmCertificates.CaName).Select(problem => $"{name}: {problem}");
 
-    private static IEnumerable<string> ProblemsOf(CertificateDocument? certificate, bool isTrusted)
+    private static List<string> ProblemsOf(CertificateDocument? certificate, bool isTrusted)
     {
         if (certificate is null)
         {
