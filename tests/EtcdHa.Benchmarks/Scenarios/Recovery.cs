@@ -3,7 +3,7 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <summary>Backup, restore and member replacement with a large database, compared with the same work by hand.</summary>
 internal static class Recovery
 {
-    public static async IAsyncEnumerable<Row> OfMediumClusterAsync(Bench bench)
+    public static async IAsyncEnumerable<Row> BackupAsync(Bench bench)
     {
         using LabCluster cluster = await FilledAsync(bench, 400);
         List<double>[] took = await Rounds.TakeAsync(
@@ -14,12 +14,20 @@ internal static class Recovery
             IfMissed = "EtcdHa also reads every database page, and all members hash their data for comparison.",
             Label = "Backup, 400 MB",
         };
+        await cluster.ResetAsync();
+    }
 
-        took = await Rounds.TakeAsync(3, () => cluster.RivalAsync("replace"), () => cluster.RivalAsync("save_and_replace"), async () =>
-        {
-            await cluster.RivalAsync("lose_last_member");
-            return await bench.Warm.RunAsync($"{cluster.Topology} | Repair-EtcdMember -Member infra2 -Confirm:$false");
-        });
+    public static async IAsyncEnumerable<Row> OfMediumClusterAsync(Bench bench)
+    {
+        using LabCluster cluster = await FilledAsync(bench, 400);
+        await BackUpAsync(bench.Warm, cluster);
+        await cluster.RivalAsync("backup");
+        List<double>[] took = await Rounds.TakeAsync(
+            3, () => cluster.RivalAsync("replace"), () => cluster.RivalAsync("save_and_replace"), async () =>
+            {
+                await cluster.RivalAsync("lose_last_member");
+                return await bench.Warm.RunAsync($"{cluster.Topology} | Repair-EtcdMember -Member infra2 -Confirm:$false");
+            });
         yield return new("replacing a member with 400 MB", took[2], "etcdctl member remove and add", took[0])
         {
             Target = 1.5,

@@ -17,12 +17,23 @@ internal static class RunningCluster
             () => bench.Warm.RunAsync("$topology | Get-EtcdPlan"));
         yield return new("second run, 0 changes", took[0]) { Target = 1000 };
         yield return new("plan", took[1]) { Target = 500 };
-        took = await Rounds.TakeAsync(
-            51,
-            () => bench.Warm.RunAsync("if (-not ($topology | Test-EtcdClusterHealth -Quiet)) { throw 'not healthy' }"),
-            () => cluster.RivalAsync("health"));
-        yield return new("health of 3 members", took[0], "etcdctl endpoint health --cluster", took[1]) { Target = 1 };
         await cluster.ResetAsync();
+    }
+
+    public static async IAsyncEnumerable<Row> HealthAsync(Bench bench)
+    {
+        foreach (string algorithm in (string[])["ECDSA-P256", "RSA-2048"])
+        {
+            using LabCluster cluster = new(bench, algorithm: algorithm);
+            await NewCluster.BuildAsync(bench.Warm, cluster, NewCluster.Install);
+            await bench.Warm.RunAsync($"$topology = {cluster.Topology}");
+            List<double>[] took = await Rounds.TakeAsync(
+                51,
+                () => bench.Warm.RunAsync("if (-not ($topology | Test-EtcdClusterHealth -Quiet)) { throw 'not healthy' }"),
+                () => cluster.RivalAsync("health"));
+            yield return new($"health of 3 members, {algorithm}", took[0], "etcdctl endpoint health --cluster", took[1]) { Target = 1 };
+            await cluster.ResetAsync();
+        }
     }
 
     public static async IAsyncEnumerable<Row> ProgramsAsync(Bench bench)
