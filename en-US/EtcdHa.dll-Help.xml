@@ -7150,8 +7150,8 @@
     </command:examples>
     <command:relatedLinks>
       <maml:navigationLink>
-        <maml:linkText>Monitoring etcd</maml:linkText>
-        <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+        <maml:linkText>Monitoring etcd: https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
