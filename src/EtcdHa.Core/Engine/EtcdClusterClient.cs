@@ -95,15 +95,10 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
     public async Task<Stream> OpenHttpAsync(EtcdTopology topology, EtcdEndpoint endpoint, CancellationToken cancellationToken)
         => await EtcdConnection.OpenHttpAsync(endpoint, (await AccessAsync(topology, cancellationToken)).Credentials, cancellationToken);
 
-    public void ReloadCredentials()
-    {
-        _access?.Credentials.Dispose();
-        _access = null;
-    }
+    public void ReloadCredentials() => _access = null;
 
     public ValueTask DisposeAsync()
     {
-        ReloadCredentials();
         _reading.Dispose();
         return ValueTask.CompletedTask;
     }

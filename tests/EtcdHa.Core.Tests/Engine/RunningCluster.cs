@@ -256,7 +256,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     public async Task<IReadOnlyList<EtcdEndpointHealth>> WaitAsync(
         Func<IReadOnlyList<EtcdEndpointHealth>, bool> desired, string? caKey = null)
     {
-        using EtcdClientCredentials client = Client(caKey ?? File.ReadAllText(Folder.CaKeyPath));
+        EtcdClientCredentials client = Client(caKey ?? File.ReadAllText(Folder.CaKeyPath));
         using var limit = new CancellationTokenSource(HangGuard.Limit);
         IReadOnlyList<EtcdEndpointHealth> rows;
         do

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Staging;
@@ -87,10 +86,7 @@ public sealed class StagedMemberTests : IDisposable
             _folder["infra0/pki/etcd/healthcheck-client.crt"],
             _folder["infra0/pki/etcd/healthcheck-client.key"],
         ];
-        using (EtcdClientCredentials credentials = ClientCertificateFiles.Read(files[0], files[1], files[2]))
-        {
-            Assert.NotNull(credentials);
-        }
+        Assert.NotNull(ClientCertificateFiles.Read(files[0], files[1], files[2]));
 
         EtcdCertificateException missing =
             Assert.Throws<EtcdCertificateException>(() => ClientCertificateFiles.Read(files[0], files[1], files[2] + "x"));

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <summary>
 /// A client certificate for etcd and the CAs to trust. One instance serves any number of connections. The key exists only in this process.
 /// </summary>
-internal sealed class EtcdClientCredentials : IDisposable
+internal sealed class EtcdClientCredentials
 {
     /// <param name="caPem">The etcd CA certificate in PEM format, or several CA certificates during a CA rotation. All of them are trusted,
     /// as in etcd.</param>
@@ -44,10 +44,6 @@ internal sealed class EtcdClientCredentials : IDisposable
     /// <summary>Creates credentials from the bytes of a key file. The caller may clear the bytes later.</summary>
     public static EtcdClientCredentials Of(string caPem, string certificatePem, ReadOnlySpan<byte> keyPem)
         => new(caPem, certificatePem, Encoding.UTF8.GetString(keyPem));
-
-    public void Dispose()
-    {
-    }
 
     /// <summary>
     /// Stops BouncyCastle from testing on this thread that each RSA modulus is composite. Go has no such test, and it takes longer than the

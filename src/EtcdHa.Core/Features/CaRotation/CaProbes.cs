@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <param name="targetCaClient">Signed by the CA that remains; null if its key is not in the staging folder.</param>
 /// <param name="outgoingCaClient">Signed by the CA that is removed; null if its key is not in the staging folder.</param>
 internal sealed class CaProbes(
-    ClusterHosts hosts, EtcdTopology topology, EtcdClientCredentials? targetCaClient, EtcdClientCredentials? outgoingCaClient) : IDisposable
+    ClusterHosts hosts, EtcdTopology topology, EtcdClientCredentials? targetCaClient, EtcdClientCredentials? outgoingCaClient)
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
@@ -44,12 +44,6 @@ internal sealed class CaProbes(
             cancellationToken.ThrowIfCancellationRequested();
             throw;
         }
-    }
-
-    public void Dispose()
-    {
-        targetCaClient?.Dispose();
-        outgoingCaClient?.Dispose();
     }
 
     private async Task<bool> QueryAsync(EtcdMember member, Uri url, EtcdClientCredentials client, CancellationToken limit)

@@ -91,7 +91,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
         if (state.IsBeforeSigning)
         {
-            using RotationVerifier verification = Verifier(EtcdCaRotationPhase.TrustBoth);
+            RotationVerifier verification = Verifier(EtcdCaRotationPhase.TrustBoth);
             await ForEachAsync((member, _, token) => verification.RequireAsync(member, TimeSpan.Zero, token), cancellationToken);
         }
     }
@@ -150,7 +150,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     {
         await ForEachAsync(RequireKnownCasAsync, cancellationToken);
         Enter(phase);
-        using RotationVerifier verification = Verifier(phase);
+        RotationVerifier verification = Verifier(phase);
         var done = new ConcurrentBag<EtcdCaRotationResult>();
         await ForEachAsync(
             async (member, session, token) =>
@@ -215,7 +215,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await _renewal.RenewAllAsync(
             [.. found.Where(m => old.Contains(m.Member.Name)).Select(m => m with { Names = [.. old[m.Member.Name]] })],
             renewed.Add, cancellationToken);
-        using RotationVerifier verification = Verifier(EtcdCaRotationPhase.Reissue);
+        RotationVerifier verification = Verifier(EtcdCaRotationPhase.Reissue);
         var done = new ConcurrentBag<EtcdCaRotationResult>();
         await ForEachAsync(
             async (member, session, token) =>

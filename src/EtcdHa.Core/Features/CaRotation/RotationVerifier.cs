@@ -7,7 +7,7 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>Verifies that a member trusts the CAs that it should trust after a rotation phase.</summary>
-internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPhase phase, StagedRotation rotation) : IDisposable
+internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPhase phase, StagedRotation rotation)
 {
     private readonly CaProbes _probes = Probes(phase, context.Topology, rotation, context.Hosts);
 
@@ -38,8 +38,6 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
             () => TryAsync(member, cancellationToken), result => result.Failure is null, cancellationToken);
         return failure is null ? probes : throw new EtcdClusterException(EtcdError.CaVerificationFailed, member, failure);
     }
-
-    public void Dispose() => _probes.Dispose();
 
     // After Reissue, only the target CA is checked, because a rollback can start before the member has ever trusted the new CA.
     private bool IsUnexpected(EtcdCaProbe probe) => phase switch

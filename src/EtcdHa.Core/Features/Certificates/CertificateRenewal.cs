@@ -94,7 +94,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         EtcdMember member = renewal.Member;
         await IssueAsync(renewal, cancellationToken);
         Dictionary<string, CertificateDocument> issued = renewal.Names.ToDictionary(name => name, name => _inspector.Staged(member, name)!);
-        using EtcdClientCredentials client = ClientOf(renewal);
+        EtcdClientCredentials client = ClientOf(renewal);
         var access = new EtcdAccess(client, RenewalInspector.AnswerTimeout);
         IReadOnlyList<EtcdEndpointHealth> before = await Verifier.CheckHealthAsync(access, cancellationToken);
 

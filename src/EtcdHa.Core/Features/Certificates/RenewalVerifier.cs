@@ -28,7 +28,7 @@ internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector i
     public async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         const string Name = KubeadmCertificates.PeerName;
-        using EtcdClientCredentials peer = ClientCertificateFiles.Read(
+        EtcdClientCredentials peer = ClientCertificateFiles.Read(
             _folder.CaCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
         await using ISshTransport host = await context.Hosts.ConnectAsync(member, cancellationToken);
         Poll poll = context.StartPoll(ServedTimeout);

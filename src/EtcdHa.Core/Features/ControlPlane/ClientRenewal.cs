@@ -107,7 +107,7 @@ internal sealed class ClientRenewal(
     /// <summary>Checks each member's health from the control plane host. The client certificate need not be installed there.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        using EtcdClientCredentials credentials = CredentialsOf(client);
+        EtcdClientCredentials credentials = CredentialsOf(client);
         IReadOnlyList<EtcdEndpointHealth> answers =
             await fromThere.CheckAllAsync(topology, new EtcdAccess(credentials, AnswerTimeout), cancellationToken);
         return [.. answers.Select(row => row with { StagingPath = stagingPath })];

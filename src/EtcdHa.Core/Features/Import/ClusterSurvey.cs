@@ -95,7 +95,7 @@ internal sealed class ClusterSurvey(
     {
         IReadOnlyList<MemberUrl> urls = host.ClientUrls;
         HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
-        using EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken)
+        EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken)
             ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, host.HostName, host.CertificateFiles[^2].Path);
         List<EtcdHaException> errors = [];
         var attempts = urls.Select(url => (url, false)).Concat(urls.Where(url => !url.IsLocal).Select(url => (url, true)));

@@ -236,11 +236,6 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         finally
         {
             pipeline.WriteProgress(new ProgressRecord(ActivityId, Activity, "Done") { RecordType = ProgressRecordType.Completed });
-            foreach (EtcdClientCredentials credential in credentials.Values)
-            {
-                credential.Dispose();
-            }
-
             await Task.WhenAll(hosts.Values.Select(cluster => cluster.DisposeAsync().AsTask()));
         }
 

@@ -30,8 +30,8 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         using var key = ECDsa.Create();
         key.ImportFromPem(sec1);
 
-        using var fromSec1 = new EtcdClientCredentials(_ca.Pem, certificate, sec1);
-        using var fromPkcs8 = new EtcdClientCredentials(_ca.Pem, certificate, key.ExportPkcs8PrivateKeyPem());
+        var fromSec1 = new EtcdClientCredentials(_ca.Pem, certificate, sec1);
+        var fromPkcs8 = new EtcdClientCredentials(_ca.Pem, certificate, key.ExportPkcs8PrivateKeyPem());
 
         Assert.True(fromSec1.Key.IsPrivate);
         Assert.Equal(fromSec1.Key, fromPkcs8.Key);
@@ -51,7 +51,7 @@ public sealed class EtcdClientCredentialsTests : IDisposable
     public void A_damaged_certificate_or_key_causes_only_a_typed_error()
     {
         (string certificate, string key) = _ca.Issue("client", ["10.0.0.6"]);
-        using EtcdClientCredentials trusting = _ca.Client();
+        EtcdClientCredentials trusting = _ca.Client();
         foreach (string damaged in WithEachByteChanged(certificate))
         {
             Exception? error = Record.Exception(() => Assert.NotNull(CertificateFault.OfServer(
@@ -83,7 +83,7 @@ public sealed class EtcdClientCredentialsTests : IDisposable
     {
         using var intermediate = new TestCa(_ca);
         using var namesake = new TestCa(_ca);
-        using EtcdClientCredentials trusting = intermediate.Client();
+        EtcdClientCredentials trusting = intermediate.Client();
 
         Assert.Null(FaultOfServer(intermediate, trusting));
         Assert.Null(CertificateFault.OfClient(trusting, DateTimeOffset.UtcNow));
@@ -97,7 +97,7 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         using var root = new TestCa(pathLength: 0);
         using var intermediate = new TestCa(root);
         (string certificate, string key) = intermediate.Issue("client");
-        using var trusting = new EtcdClientCredentials($"{intermediate.Pem}\n{root.Pem}", certificate, key);
+        var trusting = new EtcdClientCredentials($"{intermediate.Pem}\n{root.Pem}", certificate, key);
 
         Assert.Null(FaultOfServer(intermediate, trusting));
         Assert.Null(CertificateFault.OfClient(trusting, DateTimeOffset.UtcNow));

@@ -16,11 +16,7 @@ public sealed class EtcdGenerationTests : IDisposable
 
     public EtcdGenerationTests() => _credentials = _ca.Client();
 
-    public void Dispose()
-    {
-        _credentials.Dispose();
-        _ca.Dispose();
-    }
+    public void Dispose() => _ca.Dispose();
 
     [Fact]
     public async Task Etcd_3_3_reports_neither_the_applied_index_nor_the_size_in_use()

@@ -28,7 +28,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task Three_running_members_are_healthy_and_agree_with_etcdctl()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
 
         EtcdEndpointHealth[] rows = await Cluster.CheckAllAsync(credentials);
 
@@ -51,8 +51,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     public async Task Client_and_peer_ports_accept_the_own_CA_and_refuse_another_CA_with_the_same_name()
     {
         using var other = new TestCa();
-        using EtcdClientCredentials own = _ca.Client();
-        using EtcdClientCredentials foreign = _ca.Client(clientCa: other);
+        EtcdClientCredentials own = _ca.Client();
+        EtcdClientCredentials foreign = _ca.Client(clientCa: other);
         foreach (int port in new[] { 2379, 2380 })
         {
             var endpoint = new EtcdEndpoint(new Uri($"https://{Cluster.Addresses[0]}:{port}"));
@@ -69,7 +69,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task A_member_returns_the_full_member_list_with_names_and_client_URLs()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
 
         IReadOnlyList<EtcdClusterMember> members = await _client.ListMembersAsync(Cluster.Endpoints[1], credentials, HangGuard.Limit);
 
@@ -84,7 +84,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task Fault46_A_leadership_transfer_to_a_hung_member_fails_and_one_to_another_member_succeeds()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca);
         EtcdEndpointHealth[] rows = await cluster.CheckAllAsync(credentials);
         int leader = Array.FindIndex(rows, row => row.IsLeader == true);
@@ -103,7 +103,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task A_stopped_member_is_unhealthy_and_the_last_member_reports_its_status_without_a_quorum()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca);
         cluster.Kill(2);
 
@@ -135,7 +135,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task A_learner_that_has_not_started_is_listed_without_a_name()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster single = await TestEtcdCluster.StartAsync(_ca, size: 1);
         using EtcdConnection connection = await EtcdConnection.OpenAsync(single.Endpoints[0], credentials, CancellationToken.None);
         await connection.Cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { "https://127.0.0.1:1" }, IsLearner = true });
@@ -150,7 +150,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task A_learner_is_healthy_and_reports_its_Raft_index()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
 
         // StartAsync also waits until the learner is healthy.
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca, size: 2, learner: 1);
@@ -165,7 +165,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     public async Task A_server_certificate_from_another_CA_with_the_same_name_is_rejected()
     {
         using var other = new TestCa();
-        using EtcdClientCredentials credentials = other.Client(clientCa: _ca);
+        EtcdClientCredentials credentials = other.Client(clientCa: _ca);
 
         EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit);
 
@@ -177,7 +177,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     public async Task A_client_certificate_of_another_CA_is_refused_with_the_reason()
     {
         using var other = new TestCa();
-        using EtcdClientCredentials credentials = _ca.Client(clientCa: other);
+        EtcdClientCredentials credentials = _ca.Client(clientCa: other);
 
         EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Never).Guarded();
 
@@ -190,7 +190,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task An_expired_client_certificate_is_refused_with_its_expiry_date()
     {
-        using EtcdClientCredentials credentials = _ca.Client(notAfter: new DateTimeOffset(2025, 1, 2, 3, 4, 5, TimeSpan.Zero));
+        EtcdClientCredentials credentials = _ca.Client(notAfter: new DateTimeOffset(2025, 1, 2, 3, 4, 5, TimeSpan.Zero));
 
         EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit);
 
@@ -200,7 +200,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task A_client_certificate_without_client_authentication_is_refused_with_the_reason()
     {
-        using EtcdClientCredentials credentials = _ca.Client(clientAuth: false);
+        EtcdClientCredentials credentials = _ca.Client(clientAuth: false);
 
         EtcdEndpointHealth row = await _client.CheckAsync(Cluster.Endpoints[0], credentials, HangGuard.Limit);
 
@@ -213,7 +213,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task Fault12_An_expired_server_certificate_is_reported_with_its_expiry_date()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster expired = await TestEtcdCluster.StartAsync(
             _ca, size: 1, serverNotAfter: new DateTimeOffset(2025, 1, 2, 3, 4, 5, TimeSpan.Zero));
 
@@ -223,7 +223,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task A_tunneled_connection_is_verified_against_the_client_URL_and_closed_afterwards()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         await using var relay = TestListener.Relay(Cluster.Addresses[0], 2379);
 
         EtcdEndpointHealth valid = await CheckAsync(Cluster.Endpoints[0].ToString());
@@ -244,7 +244,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task A_client_without_read_permission_still_sees_a_healthy_member()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster single = await TestEtcdCluster.StartAsync(_ca, size: 1);
         await single.EtcdctlAsync("user", "add", "root:secret");
         await single.EtcdctlAsync("user", "grant-role", "root", "root");
@@ -284,7 +284,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task A_proxy_of_the_environment_is_not_used()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         IWebProxy before = HttpClient.DefaultProxy;
         HttpClient.DefaultProxy = new WebProxy("http://127.0.0.1:9");
         try
@@ -302,7 +302,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     [Fact]
     public async Task An_alarm_of_one_member_makes_every_endpoint_unhealthy()
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster full = await TestEtcdCluster.StartAsync(_ca, quotaBytes: 2 * 1024 * 1024);
         await FillAsync(full.Endpoints[0], credentials);
 

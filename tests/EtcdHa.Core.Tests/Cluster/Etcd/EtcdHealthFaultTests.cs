@@ -25,11 +25,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
         _client = new EtcdHealthClient(_clock);
     }
 
-    public void Dispose()
-    {
-        _credentials.Dispose();
-        _ca.Dispose();
-    }
+    public void Dispose() => _ca.Dispose();
 
     [Integration]
     [Fact]

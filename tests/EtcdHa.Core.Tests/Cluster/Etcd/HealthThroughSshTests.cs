@@ -57,7 +57,7 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
 
     private async Task<EtcdEndpointHealth> CheckAsync(ISshTransport transport, int port, CancellationToken cancellationToken)
     {
-        using EtcdClientCredentials credentials = _ca.Client();
+        EtcdClientCredentials credentials = _ca.Client();
         HealthProbe probe = new(
             new EtcdHealthClient(),
             new FakeSshConnector(_ => transport),

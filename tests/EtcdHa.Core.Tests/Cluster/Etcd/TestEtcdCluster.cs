@@ -104,7 +104,7 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
     /// <summary>Polls the health until the condition holds, and returns those rows.</summary>
     public async Task<EtcdEndpointHealth[]> WaitAsync(Func<EtcdEndpointHealth[], bool> desired)
     {
-        using EtcdClientCredentials credentials = Ca.Client();
+        EtcdClientCredentials credentials = Ca.Client();
         using var limit = new CancellationTokenSource(HangGuard.Limit);
         EtcdEndpointHealth[] rows;
         do

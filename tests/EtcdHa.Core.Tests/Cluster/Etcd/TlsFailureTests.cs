@@ -22,7 +22,7 @@ public sealed class TlsFailureTests : IDisposable
     public async Task An_unsupported_TLS_version_is_not_a_refused_certificate()
     {
         await using TestListener server = Answering([21, 3, 3, 0, 2, 2, 70]);
-        using EtcdClientCredentials client = _ca.Client();
+        EtcdClientCredentials client = _ca.Client();
 
         EtcdConnectionException error = await Assert.ThrowsAsync<EtcdConnectionException>(
             () => EtcdConnection.IsAcceptedAsync(Endpoint(server), client, Token));
@@ -35,7 +35,7 @@ public sealed class TlsFailureTests : IDisposable
     {
         // A valid record that holds an empty ServerHello.
         await using TestListener server = Answering([22, 3, 3, 0, 4, 2, 0, 0, 0]);
-        using EtcdClientCredentials client = _ca.Client();
+        EtcdClientCredentials client = _ca.Client();
 
         EtcdConnectionException error = await Assert.ThrowsAsync<EtcdConnectionException>(
             () => EtcdConnection.OpenAsync(Endpoint(server), client, Token));
@@ -62,7 +62,7 @@ public sealed class TlsFailureTests : IDisposable
             };
             await tls.AuthenticateAsServerAsync(options, stop);
         });
-        using EtcdClientCredentials client = _ca.Client();
+        EtcdClientCredentials client = _ca.Client();
 
         Assert.False(await EtcdConnection.IsAcceptedAsync(Endpoint(server), client, Token));
     }
@@ -75,8 +75,8 @@ public sealed class TlsFailureTests : IDisposable
     {
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca, size: 1, tlsVersion: version);
         using var otherCa = new TestCa();
-        using EtcdClientCredentials own = _ca.Client();
-        using EtcdClientCredentials foreign = _ca.Client(clientCa: otherCa);
+        EtcdClientCredentials own = _ca.Client();
+        EtcdClientCredentials foreign = _ca.Client(clientCa: otherCa);
         foreach (int port in new[] { 2379, 2380 })
         {
             var endpoint = new EtcdEndpoint(new Uri($"https://{cluster.Addresses[0]}:{port}"));
@@ -95,8 +95,8 @@ public sealed class TlsFailureTests : IDisposable
         await cluster.EtcdctlAsync("user", "grant-role", "root", "root");
         await cluster.EtcdctlAsync("auth", "enable");
         (string certificate, string key) = _ca.Issue("root");
-        using var root = new EtcdClientCredentials(_ca.Pem, certificate, key);
-        using EtcdClientCredentials other = _ca.Client();
+        var root = new EtcdClientCredentials(_ca.Pem, certificate, key);
+        EtcdClientCredentials other = _ca.Client();
         using EtcdConnection asRoot = await EtcdConnection.OpenAsync(cluster.Endpoints[0], root, Token);
         using EtcdConnection asOther = await EtcdConnection.OpenAsync(cluster.Endpoints[0], other, Token);
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("key"), Value = ByteString.CopyFrom(new byte[100_000]) };
@@ -115,7 +115,7 @@ public sealed class TlsFailureTests : IDisposable
     public async Task An_answer_before_the_request_for_a_certificate_is_not_a_refused_certificate(string answer, string expected)
     {
         await using TestListener server = Answering(Convert.FromHexString(answer));
-        using EtcdClientCredentials client = _ca.Client();
+        EtcdClientCredentials client = _ca.Client();
 
         EtcdConnectionException error = await Assert.ThrowsAsync<EtcdConnectionException>(
             () => EtcdConnection.IsAcceptedAsync(Endpoint(server), client, Token));

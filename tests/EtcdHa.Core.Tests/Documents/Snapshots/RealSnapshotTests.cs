@@ -15,7 +15,7 @@ public sealed class RealSnapshotTests
         using var ca = new TestCa();
         using var files = new TemporaryFolder();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(ca, size: 1);
-        using EtcdClientCredentials credentials = ca.Client();
+        EtcdClientCredentials credentials = ca.Client();
         (string[] Step, long Keys)[] steps =
         [
             (["put", "a", "1"], 1), (["put", "b", "1"], 2), (["put", "a", "2"], 2), (["del", "a"], 1),

@@ -38,7 +38,7 @@ public sealed class SnapshotBootTests : IDisposable
         Assert.True(booted.Keys > 0);
         Assert.Equal([new FileInfo(Golden.PathOf(Snapshots + "snapshot.db")).Length], reported);
         Assert.Empty(Directory.GetFileSystemEntries(host["/var/lib/etcdha"]));
-        using EtcdClientCredentials client = _ca.Client();
+        EtcdClientCredentials client = _ca.Client();
         Assert.True(Assert.Single(await etcd.CheckAllAsync(client)).Healthy);
     }
 

@@ -25,7 +25,7 @@ public sealed class SnapshotDownloadTests : IDisposable
         using var ca = new TestCa();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(ca, size: 1);
         await cluster.EtcdctlAsync("put", "key", new string('v', 100_000));
-        using EtcdClientCredentials credentials = ca.Client();
+        EtcdClientCredentials credentials = ca.Client();
         var reported = new List<(long Came, long All)>();
         var health = new FakeHealth
         {

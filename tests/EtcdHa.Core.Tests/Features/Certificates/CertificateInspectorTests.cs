@@ -55,7 +55,7 @@ public sealed class CertificateInspectorTests : IDisposable
 
         Assert.Equal(EtcdCertificateState.Expired, Of(rows, EtcdCertificateSource.Served, "etcd/peer").State);
         Assert.Equal(-1, Of(rows, EtcdCertificateSource.Served, "etcd/peer").DaysLeft);
-        using EtcdClientCredentials client = _ca.Client();
+        EtcdClientCredentials client = _ca.Client();
         Assert.All(await etcd.CheckAllAsync(client), row => Assert.True(row.Healthy, row.Error));
     }
 

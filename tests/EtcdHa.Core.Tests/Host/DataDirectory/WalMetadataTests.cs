@@ -13,7 +13,7 @@ public sealed class WalMetadataTests
     {
         using var ca = new TestCa();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(ca);
-        using EtcdClientCredentials credentials = ca.Client();
+        EtcdClientCredentials credentials = ca.Client();
         EtcdEndpointHealth[] rows = await cluster.CheckAllAsync(credentials);
 
         Assert.All(rows.Index(), row =>
