@@ -1,6 +1,6 @@
 #requires -Version 7.4
 # The packaged module in the Windows build of PowerShell, under Wine. Each test starts that PowerShell once, and checks its output here.
-# Later tests use the staging folder of the cluster. The module cannot make a TLS connection under Wine: see docs/platforms.md.
+# The tests run in order on one cluster. docs/platforms.md lists what Wine cannot test.
 
 Describe 'The Windows build of PowerShell' -Tag Wine {
     BeforeAll {
@@ -26,21 +26,27 @@ catch { `$_ | Get-Error | Out-File error.txt }
             Import-Clixml "$work/output.xml" | ForEach-Object { $_ }
         }
 
+        function Invoke-Etcdctl {
+            $pki = '/etc/kubernetes/pki/etcd'
+            Invoke-Lab ssh infra0 ("sudo podman exec etcd-etcd etcdctl --endpoints https://10.0.0.6:2379 " +
+                "--cacert $pki/ca.crt --cert $pki/peer.crt --key $pki/peer.key $args")
+        }
+
         if (Test-InsideLab) {
             Invoke-Lab reset
             $work = (New-Item -ItemType Directory "$TestDrive/work").FullName
             Copy-Item (Get-Module EtcdHa).ModuleBase "$work/EtcdHa" -Recurse
             Copy-Item $env:ETCDHA_LAB_KEY "$work/key"
-            $linux = New-LabTopology
+            $hosts = [ordered] @{ infra0 = '10.0.0.6'; infra1 = '10.0.0.7'; infra2 = '10.0.0.8'; infra3 = '10.0.0.9' }
 
             # Wine has no elliptic curves for a key exchange, so each host gets a second sshd that offers only Diffie-Hellman.
-            foreach ($name in $linux.Members.Name) {
+            foreach ($name in $hosts.Keys) {
                 Invoke-Lab ssh $name ('sudo systemctl stop wine-sshd 2>/dev/null; sudo systemd-run --quiet --collect --unit wine-sshd ' +
                     '--service-type notify /usr/sbin/sshd -D -p 2222 -o PidFile=none -o KexAlgorithms=diffie-hellman-group14-sha256')
             }
 
             # Git for Windows checks text files out with CRLF.
-            $hostKeys = foreach ($address in $linux.Members.Address) {
+            $hostKeys = foreach ($address in $hosts.Values) {
                 $key = (ssh-keygen -F $address -f $env:ETCDHA_LAB_KNOWN_HOSTS) -notmatch '^#' -replace '^\S+ '
                 "$address,[$address]:2222 $key`r"
             }
@@ -51,7 +57,7 @@ catch { `$_ | Get-Error | Out-File error.txt }
     }
 
     AfterAll {
-        foreach ($name in $linux.Members.Name) { Invoke-Lab ssh $name sudo systemctl stop wine-sshd }
+        foreach ($name in $hosts.Keys) { Invoke-Lab ssh $name 'sudo systemctl stop wine-sshd 2>/dev/null; true' }
     }
 
     BeforeEach { Assert-InsideLab }
@@ -68,20 +74,60 @@ catch { `$_ | Get-Error | Out-File error.txt }
     }
 
     It 'builds a healthy cluster with the steps of the kubeadm guide' {
-        $isCorrect = Invoke-OnWindows {
-            $null = $topology | Install-EtcdKubeletService -Confirm:$false
-            $configs = $topology | New-EtcdKubeadmConfig -StagingPath staging
-            $null = $configs | New-EtcdCertificateAuthority
-            $null = $configs | New-EtcdCertificateSet
-            $null = $topology | Copy-EtcdMemberFiles -StagingPath staging -Confirm:$false
-            $null = $topology | Install-EtcdStaticPod -StagingPath staging -Confirm:$false
-            $topology | Test-EtcdMemberFiles -StagingPath staging -Quiet
+        $healthy = Invoke-OnWindows {
+            $topology | Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath staging | New-EtcdCertificateSet |
+                Copy-EtcdMemberFiles | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Timeout 180 | ForEach-Object Healthy
         }
-        $isCorrect | Should -BeTrue
+        $healthy | Should -Be $true, $true, $true
 
         # Linux takes over the topology and the staging folder, as a colleague would.
-        $rows = Import-EtcdTopology "$work/etcd.yaml" | Test-EtcdClusterHealth -StagingPath "$work/staging" -Wait -Timeout 180
-        $rows.Healthy | Should -Be $true, $true, $true
+        Import-EtcdTopology "$work/etcd.yaml" | Test-EtcdMemberFiles -StagingPath "$work/staging" -Quiet | Should -BeTrue
+    }
+
+    It 'reports the status directly and through SSH, and stores no key or certificate' {
+        $direct, $throughSsh, $stored = Invoke-OnWindows {
+            ($topology | Get-EtcdCluster -StagingPath staging).Healthy
+            ($topology | Get-EtcdCluster -StagingPath staging -ThroughSsh).Healthy
+            $keys = "$env:APPDATA/Microsoft/Crypto", "$env:ProgramData/Microsoft/Crypto" | Get-ChildItem -Recurse -File -ErrorAction Ignore
+            $certificates = 'My', 'CA' | ForEach-Object {
+                [Security.Cryptography.X509Certificates.X509Store]::new($_, 'CurrentUser', 'ReadOnly').Certificates
+            } | Where-Object Issuer -Match etcd
+            @($keys).Count + @($certificates).Count
+        }
+        $direct, $throughSsh, $stored | Should -Be 3, 3, 0
+    }
+
+    It 'takes a verified backup' {
+        Invoke-Etcdctl put kept before-the-backup
+        Invoke-OnWindows { ($topology | Backup-EtcdCluster backups -StagingPath staging).IsVerified } | Should -BeTrue
+    }
+
+    It 'renews the certificates' {
+        $before = Invoke-Lab ssh infra0 sudo sha256sum /etc/kubernetes/pki/etcd/server.crt
+        Invoke-OnWindows { $null = $topology | Update-EtcdCertificate -StagingPath staging -Confirm:$false }
+        Invoke-Lab ssh infra0 sudo sha256sum /etc/kubernetes/pki/etcd/server.crt | Should -Not -Be $before
+    }
+
+    It 'replaces a failed member with a new host, and reads its logs' {
+        Invoke-Lab ssh infra2 "sudo sh -c 'rm /etc/kubernetes/manifests/etcd.yaml; timeout 60 pidwait -x etcd; rm -r /var/lib/etcd'"
+        $healthy, $lines = Invoke-OnWindows {
+            $null = $topology | Repair-EtcdMember -Member infra2 -Address 10.0.0.9 -StagingPath staging -Confirm:$false
+            (Get-EtcdCluster ./etcd.yaml -StagingPath staging).Healthy
+            @(Get-EtcdLog ./etcd.yaml -Member infra2 -Tail 5).Count
+        }
+        $healthy | Should -Be 3
+        $lines | Should -BeGreaterOrEqual 5
+        "$(Invoke-Etcdctl member list)" | Should -Match '10.0.0.9:2380'
+    }
+
+    It 'restores the backup' {
+        Invoke-Etcdctl put kept after-the-backup
+        Invoke-OnWindows {
+            $backup = (Get-ChildItem backups -Filter *.db -Recurse | Sort-Object LastWriteTime)[0].FullName
+            $null = $topology |
+                Restore-EtcdCluster -Rollback -SnapshotPath $backup -ClusterName "$topology" -StagingPath staging -Confirm:$false
+        }
+        Invoke-Etcdctl get kept --print-value-only | Should -Be 'before-the-backup'
     }
 
     It 'treats a missing agent pipe as no agent' {
@@ -174,15 +220,24 @@ catch { `$_ | Get-Error | Out-File error.txt }
 
     # Wine fails where a damaged or restricted Windows would, so its limits serve as injected faults.
     It 'reports a failure of local cryptography as such' {
-        $ssh, $key = Invoke-OnWindows {
+        $ssh = Invoke-OnWindows {
             $defaultPort = New-EtcdMember infra0 10.0.0.6 | New-EtcdTopology -SshUser ubuntu -IdentityFile key -KnownHostsFile known_hosts
             try { $defaultPort | Install-EtcdKubeletService -Confirm:$false } catch { $_.FullyQualifiedErrorId -replace ',.*' }
-
-            $pki = 'staging/infra0/pki/etcd'
-            $client = @{ CaPath = "$pki/ca.crt"; CertificatePath = "$pki/healthcheck-client.crt"; KeyPath = "$pki/healthcheck-client.key" }
-            try { $topology | Test-EtcdClusterHealth @client } catch { $_.FullyQualifiedErrorId -replace ',.*' }
         }
         $ssh | Should -Be 'SshCryptographyFailed'
-        $key | Should -Be 'ClientKeyLoadFailed'
+    }
+
+    # Wine cannot create ECDSA keys, so Linux builds this cluster.
+    It 'connects with ECDSA keys to an etcd that requires TLS 1.3' {
+        Invoke-Lab reset
+        Set-Content "$work/ecdsa.yaml" ((Get-Content $env:ETCDHA_LAB_TOPOLOGY) + 'extraArgs: [{ name: tls-min-version, value: TLS1.3 }]')
+        $null = Import-EtcdTopology "$work/ecdsa.yaml" | Install-EtcdKubeletService | New-EtcdKubeadmConfig -StagingPath "$work/ecdsa" |
+            New-EtcdCertificateSet | Copy-EtcdMemberFiles | Install-EtcdStaticPod
+        $healthy = Invoke-OnWindows {
+            $pki = 'ecdsa/infra0/pki/etcd'
+            $client = @{ CaPath = "$pki/ca.crt"; CertificatePath = "$pki/healthcheck-client.crt"; KeyPath = "$pki/healthcheck-client.key" }
+            (Import-EtcdTopology ecdsa.yaml | Test-EtcdClusterHealth @client -Wait -Timeout 180).Healthy
+        }
+        $healthy | Should -Be $true, $true, $true
     }
 }
