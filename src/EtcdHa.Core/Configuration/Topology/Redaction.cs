@@ -11,8 +11,6 @@ internal static class Redaction
 {
     public const string Mark = "(redacted)";
 
-    private const string UnitVariables = "Environment=";
-
     private static readonly string[] SecretWords =
     [
         "passw", "passphrase", "secret", "token", "credential", "signature", "apikey", "api-key", "api_key", "accesskey", "access-key",
@@ -127,7 +125,7 @@ internal static class Redaction
             return (separator + " KEY-----".Length, line.Length);
         }
 
-        ReadOnlySpan<char> named = before.TrimEnd("\"'\\");
+        ReadOnlySpan<char> named = (line[separator] == '=' ? before.TrimEnd(' ') : before).TrimEnd("\"'\\");
         int nameStart = named.LastIndexOfAnyExcept(NameCharacters) + 1;
         ReadOnlySpan<char> name = named[nameStart..];
         if (name.IsEmpty)
@@ -139,13 +137,16 @@ internal static class Redaction
         if (name[0] == '-')
         {
             bool hasValue = line[separator] == '=' || !line.AsSpan(start).TrimStart("\"'\\").StartsWith("--");
-            return hasValue && IsSecretName(name) ? Quoted(line, start) ?? Until(line, start, " --", "\",\"") : default;
+
+            // etcdctl and curl take user:password.
+            bool isSecret = IsSecretName(name) || name is "--user";
+            return hasValue && isSecret ? Quoted(line, start) ?? Until(line, start, " --", "\",\"") : default;
         }
 
         return line[separator] switch
         {
             ' ' => EndsWithAny(before, Phrases) ? Word(line, start) : default,
-            '=' when IsVariable(name) || before.TrimStart().StartsWith(UnitVariables) => (start, line.Length),
+            '=' when IsVariable(name) || name is "Environment" => (start, line.Length),
             '=' or ':' => Field(line, name, named[..nameStart], start),
             _ => default,
         };
@@ -158,7 +159,7 @@ internal static class Redaction
             return IsSecretName(name) || name is "sig" or "key" ? Until(line, start, "&", " ", "\"") : default;
         }
 
-        bool isFileName = before is [.., '/'];
+        bool isFileName = before is [.., '/'] && !EndsWithAnnotationPrefix(before[..^1]);
         bool isSecret = IsSecretName(name);
         if (isFileName || !(isSecret || IsContentName(name)))
         {
@@ -179,6 +180,13 @@ internal static class Redaction
         }
 
         return Quoted(line, start) ?? (start, line.Length);
+    }
+
+    // The name of an annotation starts with a domain, as in example.com/token.
+    private static bool EndsWithAnnotationPrefix(ReadOnlySpan<char> text)
+    {
+        int start = text.LastIndexOfAnyExcept(NameCharacters) + 1;
+        return text[..start] is not [.., '/'] && text[start..].Trim('.').Contains('.');
     }
 
     // Each level of quoting doubles the backslashes and adds one before a quote, so their number identifies the closing quote.

@@ -31,19 +31,34 @@ internal sealed partial record LogLine(EtcdLogLevel? Level, string Text, string 
 
         if (Header().Match(line) is { Success: true } header)
         {
-            return new(LevelOf(header.Groups["level"].Value), Redaction.Line(Truncate(line[header.Length..])));
+            return new(LevelOf(header.Groups["level"].Value), Redact(line[header.Length..]));
         }
 
         string text = line.Trim();
         if (line.StartsWith("panic: ", StringComparison.Ordinal) || line.StartsWith("fatal error: ", StringComparison.Ordinal))
         {
-            return new(EtcdLogLevel.Fatal, Redaction.Line(Truncate(text)));
+            return new(EtcdLogLevel.Fatal, Redact(text));
         }
 
-        return new(null, IsFragment(text) ? Redaction.Mark : Redaction.Line(Truncate(text)));
+        return new(null, IsFragment(text) ? Redaction.Mark : Redact(text));
     }
 
     public static string Truncate(string text) => text.Length <= MaximumLength ? text : text[..MaximumLength] + "…";
+
+    private static string Redact(string text) => Redaction.Line(Shorten(text));
+
+    // A URL that is cut before its @ would keep its password.
+    private static string Shorten(string text)
+    {
+        if (text.Length <= MaximumLength)
+        {
+            return text;
+        }
+
+        int url = text.AsSpan(0, MaximumLength).LastIndexOf("://");
+        bool cutsUrl = url >= 0 && !text.AsSpan(url..MaximumLength).ContainsAny(' ', '"');
+        return cutsUrl ? text[..url] + "…" : Truncate(text);
+    }
 
     // The rest of a line that was split can start inside a secret, where no name identifies it.
     private static bool IsFragment(string text)
@@ -73,7 +88,7 @@ internal sealed partial record LogLine(EtcdLogLevel? Level, string Text, string 
                 return null;
             }
 
-            string text = Redaction.Line(Truncate(message.ToString()));
+            string text = Redact(message.ToString());
             string details = "";
 
             // The kubelet logs no level. Only its errors lack a verbosity.
@@ -105,7 +120,7 @@ internal sealed partial record LogLine(EtcdLogLevel? Level, string Text, string 
     }
 
     private static string ValueOf(JsonProperty field) => Redaction.Value(
-        field.Name, Truncate(field.Value.ValueKind == JsonValueKind.String ? field.Value.GetString()! : field.Value.GetRawText()));
+        field.Name, Shorten(field.Value.ValueKind == JsonValueKind.String ? field.Value.GetString()! : field.Value.GetRawText()));
 
     private static EtcdLogLevel LevelOf(string name) => name.ToUpperInvariant() switch
     {

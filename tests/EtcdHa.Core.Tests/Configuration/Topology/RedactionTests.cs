@@ -32,6 +32,17 @@ public sealed class RedactionTests
     [InlineData("GET https://registry.example/v2/etcd@sha256:abc for CN=etcd")]
     public void A_line_without_a_secret_is_unchanged(string line) => Assert.Same(line, Redaction.Line(line));
 
+    [Theory]
+    [InlineData("  annotations:\n    vault.example.com/token: S3")]
+    [InlineData("  annotations: {\"example.com/db-password\": \"S3\"}")]
+    [InlineData("Environment = site=S3")]
+    [InlineData("Environment=\\\n  site=S3 \\\n  other=S3")]
+    [InlineData("ExecStartPost=/usr/bin/etcdctl --user root:S3 endpoint health")]
+    [InlineData("    - etcdctl --user=root:S3 get a")]
+    [InlineData("ExecStartPre=/usr/bin/login password = S3")]
+    public void A_secret_in_an_annotation_a_login_or_an_unusual_assignment_is_removed_from_a_file(string text)
+        => Assert.DoesNotContain("S3", Redaction.File(text), StringComparison.Ordinal);
+
     [Fact]
     public void No_text_makes_the_redaction_fail()
     {

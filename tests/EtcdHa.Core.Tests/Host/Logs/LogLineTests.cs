@@ -39,6 +39,14 @@ public sealed class LogLineTests
         => Assert.DoesNotContain("S3", LogLine.Parse(text).ToString(), StringComparison.Ordinal);
 
     [Fact]
+    public void A_password_in_a_URL_is_removed_if_the_line_is_truncated_before_the_host()
+    {
+        string message = new string('.', LogLine.MaximumLength - " http://u:S3".Length) + " http://u:S3S3@proxy";
+
+        Assert.DoesNotContain("S3", LogLine.Parse("I1127 05:19:51.7 1 a.go:1] " + message).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_excerpts_for_findings_and_errors_have_no_secret()
     {
         const string Kubelet = """E1127 05:19:51.7 1 a.go:1] "Error syncing pod, skipping" err="proxy http://u:S3@a" pod="etcd" """;
