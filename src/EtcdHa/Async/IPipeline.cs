@@ -54,6 +54,9 @@ internal interface IPipeline
     /// <returns>The answer, which can be empty; null if the session is not interactive.</returns>
     Task<SecureString?> PromptForSecretAsync(string question);
 
+    /// <summary>Completes when PowerShell has processed the calls so far. The queue has no limit, so endless output waits here.</summary>
+    Task DrainAsync();
+
     /// <summary>Runs the user's script block, program or function, and writes its output to the verbose stream.</summary>
     /// <returns>Null on success; otherwise the error message or the exit code.</returns>
     Task<string?> CallAsync(object command, string argument);

@@ -119,6 +119,8 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?>? tryHold,
 
     public Task<SecureString?> PromptForSecretAsync(string question) => InvokeOnPipelineThread(() => cmdlet.PromptForSecret(question));
 
+    public Task DrainAsync() => InvokeOnPipelineThread(() => true);
+
     public Task<string?> CallAsync(object command, string argument) => InvokeOnPipelineThread(() => cmdlet.Call(command, argument));
 
     [DoesNotReturn]

@@ -32,6 +32,23 @@ public sealed class AsyncCmdletTests : IDisposable
     }
 
     [Fact]
+    public void Draining_waits_for_a_slow_consumer()
+    {
+        var consumed = new ConcurrentQueue<int>();
+        _session.Runspace.SessionStateProxy.SetVariable("consumed", consumed);
+        int count = 0;
+        ScriptResult result = Run(
+            "Invoke-Pump $probe | ForEach-Object { [Threading.Thread]::Sleep(20); $consumed.Enqueue($_) }", async (pipeline, _) =>
+            {
+                pipeline.WriteObjects([1, 2, 3]);
+                await pipeline.DrainAsync();
+                count = consumed.Count;
+            });
+        result.RequireNoErrors();
+        Assert.Equal(3, count);
+    }
+
+    [Fact]
     public void Every_stream_receives_what_is_written_to_it()
     {
         ScriptResult result = Run("$DebugPreference = 'Continue'; Invoke-Pump $probe -Verbose", (pipeline, _) =>

@@ -1,19 +1,24 @@
-using System.Collections.Concurrent;
+using System.Threading.Channels;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Logs;
 
 namespace EtcdHa.Core.Features.Status;
 
 /// <summary>Follows the logs of several hosts. Each host is polled separately, so a host that hangs does not delay the others.</summary>
+/// <param name="drain">Waits until the written entries have been consumed. The hosts keep their logs meanwhile.</param>
 /// <param name="failed">Called once when a host fails, and again only after that host has answered.</param>
-internal sealed class LogFollower(ClusterHosts hosts, Action<EtcdLogEntry> write, Action<EtcdMember, EtcdHaException> failed)
+internal sealed class LogFollower(
+    ClusterHosts hosts, Action<EtcdLogEntry> write, Func<Task> drain, Action<EtcdMember, EtcdHaException> failed)
 {
+    private const int MaximumWaitingPolls = 16;
+
     // An entry waits for the next poll of the other hosts, which may return older entries.
     private static readonly TimeSpan MergeDelay = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan MergeInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
 
-    private readonly ConcurrentQueue<IReadOnlyList<EtcdLogEntry>> _arrived = [];
+    private readonly Channel<IReadOnlyList<EtcdLogEntry>> _arrived
+        = Channel.CreateBounded<IReadOnlyList<EtcdLogEntry>>(MaximumWaitingPolls);
 
     /// <summary>Runs until it is cancelled, or until every host has failed in a way that another attempt would not fix.</summary>
     public async Task RunAsync(IEnumerable<MemberLogs> members, CancellationToken cancellationToken)
@@ -27,7 +32,7 @@ internal sealed class LogFollower(ClusterHosts hosts, Action<EtcdLogEntry> write
             await poll.PauseAsync(CancellationToken.None);
             hasEnded = following.IsCompleted;
             TimeSpan now = poll.Elapsed;
-            while (_arrived.TryDequeue(out IReadOnlyList<EtcdLogEntry>? entries))
+            while (_arrived.Reader.TryRead(out IReadOnlyList<EtcdLogEntry>? entries))
             {
                 held.AddRange(entries.Select(entry => (entry, now + MergeDelay)));
             }
@@ -40,6 +45,9 @@ internal sealed class LogFollower(ClusterHosts hosts, Action<EtcdLogEntry> write
             }
 
             held.RemoveRange(0, ready);
+
+            // After a cancellation, the loop still waits for the hosts' scripts to end.
+            await drain().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         while (!hasEnded);
 
@@ -60,7 +68,8 @@ internal sealed class LogFollower(ClusterHosts hosts, Action<EtcdLogEntry> write
             cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                _arrived.Enqueue(await logs.NextAsync(await hosts.OpenAsync(logs.Member, cancellationToken), cancellationToken));
+                HostSession session = await hosts.OpenAsync(logs.Member, cancellationToken);
+                await _arrived.Writer.WriteAsync(await logs.NextAsync(session, cancellationToken), cancellationToken);
                 hasFailed = false;
             }
             catch (EtcdHaException e)

@@ -118,6 +118,7 @@ public sealed class GetEtcdLogCommand : ClusterCommand
             var follower = new LogFollower(
                 cluster.Hosts,
                 cluster.Pipeline.WriteObject,
+                cluster.Pipeline.DrainAsync,
                 (member, error) => cluster.Pipeline.WriteError(ErrorRecords.From(error, member.Name, member.Name)));
             await follower.RunAsync(read.Select(host => host.Logs), cancellationToken);
         }

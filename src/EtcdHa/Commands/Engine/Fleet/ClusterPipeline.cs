@@ -70,6 +70,8 @@ internal sealed class ClusterPipeline(
 
     public Task<SecureString?> PromptForSecretAsync(string question) => pipeline.PromptForSecretAsync(Named(question));
 
+    public Task DrainAsync() => pipeline.DrainAsync();
+
     public Task<string?> CallAsync(object command, string argument) => pipeline.CallAsync(command, argument);
 
     [DoesNotReturn]
