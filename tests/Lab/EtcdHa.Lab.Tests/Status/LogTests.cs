@@ -78,7 +78,7 @@ public sealed class LogTests(OwnClusters clusters)
         Assert.All(before.Zip(etcd), pair => Assert.StartsWith(pair.First, pair.Second.Message, StringComparison.Ordinal));
         EtcdLogEntry[] kubelet = Followed(EtcdLogSource.Kubelet);
         Assert.Equal(
-            Read(folder, "-Member infra1 -Since 1h").Where(e => e.Source == EtcdLogSource.Kubelet && e.Time >= kubelet[0].Time)
+            Read(folder, "-Member infra1 -Since 2h").Where(e => e.Source == EtcdLogSource.Kubelet && e.Time >= kubelet[0].Time)
                 .Take(kubelet.Length),
             kubelet);
 
