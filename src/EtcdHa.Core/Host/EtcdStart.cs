@@ -63,7 +63,7 @@ internal sealed record EtcdStart(string Activity)
         {
             // A member that has data may be on a host that is still booting.
             string log = KubeletJournal.Excerpt(string.Join('\n', journal)) is { Length: > 0 } text ? text : "no recent messages";
-            return Failed(new(EtcdError.KubeletStopped, member, log) { Subject = member }) with
+            return Failed(new(EtcdError.KubeletStopped, member, log, CommandText.Log(topology, member.Name)) { Subject = member }) with
             {
                 HasFailed = host.Data.Owner == EtcdDataOwner.None,
             };
@@ -78,7 +78,7 @@ internal sealed record EtcdStart(string Activity)
         string[] lines = [.. EtcdLog.Since(EtcdLog.Lines(answer), DateTimeOffset.FromUnixTimeSeconds(written + 1))];
         if (lines.Length > 0)
         {
-            EtcdStart exit = OfExit(member, host.Manifest, lines, answer);
+            EtcdStart exit = OfExit(topology, member, host.Manifest, lines, answer);
             return host.DataIds is null && topology.ClusterId is null ? exit with { LastExit = lines[^1] } : exit;
         }
 
@@ -97,7 +97,7 @@ internal sealed record EtcdStart(string Activity)
         };
     }
 
-    private static EtcdStart OfExit(EtcdMember member, string manifest, string[] lines, HostAnswer answer)
+    private static EtcdStart OfExit(EtcdTopology topology, EtcdMember member, string manifest, string[] lines, HostAnswer answer)
     {
         // The pod of the previous manifest can crash once more after the manifest was corrected.
         if (EtcdLog.RejectedFlag(lines) is var (flag, error) && manifest.Contains(flag, StringComparison.Ordinal))
@@ -106,10 +106,11 @@ internal sealed record EtcdStart(string Activity)
         }
 
         string errors = EtcdLog.LastErrors(lines, isRunning: false);
+        string readLog = CommandText.Log(topology, member.Name);
         bool IsInUse(int port) => answer.Values("listening").Contains(port.ToString("X4", CultureInfo.InvariantCulture));
         return EtcdLog.BusyPort(errors) is { } busy && IsInUse(busy)
             ? Failed(new(EtcdError.PortTaken, member, busy))
-            : new($"etcd has exited: {errors}") { Cause = new(EtcdError.StartCrashed, member, errors.TrimEnd('.')) };
+            : new($"etcd has exited: {errors}") { Cause = new(EtcdError.StartCrashed, member, errors.TrimEnd('.'), readLog) };
     }
 
     private static EtcdStart Failed(EtcdHostException cause) => new(cause.Message) { Cause = cause, HasFailed = true };

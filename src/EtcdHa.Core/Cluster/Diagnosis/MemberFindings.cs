@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -80,7 +81,8 @@ internal static class MemberFindings
             EtcdMemberState.Unknown => Finding(MemberUnreachable, status.Reason, Start(advice, host!)),
             EtcdMemberState.Stopped => Finding(MemberStopped, status.Reason, Start(advice, host!)),
             EtcdMemberState.Down when host is { StoppedUnit: { } unit }
-                => advice.Finding(MemberDown, Warning, member.Name, status.Reason, StartUnit(member, unit.Name)),
+                => advice.Finding(MemberDown, Warning, member.Name, status.Reason,
+                    StartUnit(advice.Facts.Topology, member, unit.Name)),
             EtcdMemberState.Down when host is { HasExitedWithEditedManifest: true }
                 => Finding(MemberDown, $"{status.Reason}; the manifest differs from the topology", Start(advice, host!)),
             EtcdMemberState.Down => Finding(MemberDown, status.Reason, Start(advice, host!)),
@@ -172,8 +174,8 @@ internal static class MemberFindings
     }
 
     // The finding about the quorum knows no units, so this step is also offered without a quorum.
-    private static Proposal StartUnit(EtcdMember member, string unit) => Proposals.Manual(
-        $"Run 'systemctl start {unit}' on the host of {member}. If etcd exits, Get-EtcdLog -Member {member} shows why.", member);
+    private static Proposal StartUnit(EtcdTopology topology, EtcdMember member, string unit) => Proposals.Manual(
+        $"Run 'systemctl start {unit}' on the host of {member}. If etcd exits, run: {CommandText.Log(topology, member.Name)}", member);
 
     private static Proposal FirstStep(Advice advice, InspectedHost host)
     {

@@ -1,5 +1,6 @@
 using System.Text;
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
@@ -138,8 +139,11 @@ internal sealed class MemberRecovery(
         }
     }
 
-    private static EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
-        => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why) { Subject = member };
+    private EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
+        => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why, CommandText.Log(topology, member.Name))
+        {
+            Subject = member,
+        };
 
     /// <summary>
     /// One successful health check is not enough, because some failures come late: a bad manifest may fail only at the first write, and a

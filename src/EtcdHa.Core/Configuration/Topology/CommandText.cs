@@ -16,6 +16,10 @@ internal static partial class CommandText
     public static string For(EtcdTopology topology, string cmdlet, string arguments = "")
         => (topology.Path is { } path ? $"{cmdlet} {Quote(path)} {arguments}" : $"$topology | {cmdlet} {arguments}").TrimEnd();
 
+    /// <summary>Returns the command line that reads the logs of these members.</summary>
+    public static string Log(EtcdTopology topology, params IEnumerable<string> members)
+        => For(topology, "Get-EtcdLog", $"-Member {string.Join(", ", members.Select(Argument))}");
+
     /// <summary>
     /// Returns the command line that updates a stale topology. A topology without a file is referred to as <c>$topology</c>.
     /// </summary>

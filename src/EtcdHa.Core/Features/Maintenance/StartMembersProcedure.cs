@@ -81,6 +81,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
 
         string why = await new UnhealthyReasons(Context.Hosts).OfAsync(
             Topology, unhealthy.Select(m => m.Health).OfType<EtcdEndpointHealth>(), cancellationToken);
-        throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, names, Context.Settings.HealthTimeout.TotalSeconds, why);
+        string readLog = CommandText.Log(Topology, unhealthy.Select(m => m.Name));
+        throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, names, Context.Settings.HealthTimeout.TotalSeconds, why, readLog);
     }
 }

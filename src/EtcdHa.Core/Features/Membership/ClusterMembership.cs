@@ -117,7 +117,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         if (!IsHealthy(view))
         {
             string why = view.Find(Member)?.Reason ?? "the member is not in etcd's member list";
-            throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, Member, context.Settings.HealthTimeout.TotalSeconds, why);
+            throw new EtcdTimeoutException(
+                EtcdError.MemberRestartTimeout, Member, context.Settings.HealthTimeout.TotalSeconds, why,
+                CommandText.Log(Topology, Member.Name));
         }
 
         return view;

@@ -430,7 +430,7 @@ public sealed class FindingTests
 
         string ActionOn(ClusterFacts facts)
         {
-            EtcdHostException error = new(id, "infra0", "detail") { Subject = facts.Topology.Members[0] };
+            EtcdHostException error = new(id, "infra0", "detail", "command") { Subject = facts.Topology.Members[0] };
             ErrorAdvice.Add(error, ClusterStatus.Of(facts));
             return error.RecommendedAction;
         }
