@@ -2,8 +2,12 @@ using System.Globalization;
 using System.Security.Cryptography;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Transport.Shell;
+using Org.BouncyCastle.Asn1;
+using Org.BouncyCastle.Asn1.EdEC;
 using Org.BouncyCastle.Asn1.Pkcs;
+using Org.BouncyCastle.Asn1.Sec;
 using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Asn1.X9;
 using Org.BouncyCastle.Crypto;
 using Org.BouncyCastle.Pkix;
 using Org.BouncyCastle.Security;
@@ -25,6 +29,9 @@ internal static class CertificateFault
     // Go's limit, maxChainSignatureChecks.
     private const int MaxSignatureChecks = 100;
 
+    private static readonly DerObjectIdentifier[] Curves =
+        [SecObjectIdentifiers.SecP224r1, SecObjectIdentifiers.SecP256r1, SecObjectIdentifiers.SecP384r1, SecObjectIdentifiers.SecP521r1];
+
     /// <summary>Returns the first problem of a server certificate, or null if the certificate is valid.</summary>
     /// <param name="chain">The certificate, followed by intermediate CAs in any order.</param>
     public static string? OfServer(
@@ -36,8 +43,12 @@ internal static class CertificateFault
         }
 
         string? fault = InChain(chain, trust, KeyPurposeID.id_kp_serverAuth, now, host);
-        return fault is null ? null : "server certificate " + RemoteText.Clean(fault);
+        return OfServerKey(chain[0]) ?? (fault is null ? null : "server certificate " + RemoteText.Clean(fault));
     }
+
+    /// <summary>Returns the problem of the server's key, or null. The handshake uses the key even if it verifies nothing else.</summary>
+    public static string? OfServerKey(X509Certificate certificate)
+        => HasSupportedKey(certificate) ? null : "server certificate has a key of an unsupported type or size";
 
     /// <summary>
     /// Returns the first problem of the client certificate, or null. It only explains why a server refused the certificate.
@@ -82,6 +93,7 @@ internal static class CertificateFault
     private static List<X509Certificate[]> Paths(IReadOnlyList<X509Certificate> chain, IReadOnlyList<X509Certificate> trust)
     {
         List<X509Certificate[]> paths = [];
+        X509Certificate[] intermediates = [.. chain.Except(trust).Where(HasSupportedKey)];
         int checks = 0;
         Extend([chain[0]]);
         return paths;
@@ -89,15 +101,41 @@ internal static class CertificateFault
         void Extend(X509Certificate[] path)
         {
             paths.AddRange(trust.Where(ca => HasSigned(ca, path[^1])).Select(ca => (X509Certificate[])[.. path, ca]));
-            foreach (X509Certificate issuer in chain.Except(path).Except(trust).Where(ca => HasSigned(ca, path[^1])))
+            foreach (X509Certificate issuer in intermediates.Except(path).Where(ca => HasSigned(ca, path[^1])))
             {
                 Extend([.. path, issuer]);
             }
         }
 
+        // Go compares the encoded names. RFC 5280 would ignore the case and the string type.
         bool HasSigned(X509Certificate ca, X509Certificate certificate)
-            => certificate.IssuerDN.Equivalent(ca.SubjectDN, inOrder: true) && ++checks <= MaxSignatureChecks
+            => certificate.IssuerDN.ToAsn1Object().Equals(ca.SubjectDN.ToAsn1Object()) && ++checks <= MaxSignatureChecks
                 && IsSignatureValid(certificate, ca);
+    }
+
+    // These are Go's limits. A server could otherwise choose a key that makes a signature check take minutes, which no timeout can end.
+    private static bool HasSupportedKey(X509Certificate certificate)
+    {
+        SubjectPublicKeyInfo key = certificate.SubjectPublicKeyInfo;
+        DerObjectIdentifier type = key.Algorithm.Algorithm;
+        if (!type.Equals(PkcsObjectIdentifiers.RsaEncryption))
+        {
+            return type.Equals(EdECObjectIdentifiers.id_Ed25519)
+                || (type.Equals(X9ObjectIdentifiers.IdECPublicKey) && Curves.Any(curve => curve.Equals(key.Algorithm.Parameters)));
+        }
+
+        try
+        {
+            return RsaPublicKeyStructure.GetInstance(key.ParsePublicKey()) is
+            {
+                Modulus.BitLength: >= GoCertificateRules.MinRsaBits and <= GoCertificateRules.MaxPresentedRsaBits,
+                PublicExponent.BitLength: < 32,
+            };
+        }
+        catch (Exception error) when (IsMalformedInput(error))
+        {
+            return false;
+        }
     }
 
     private static bool IsSignatureValid(X509Certificate certificate, X509Certificate ca)
@@ -168,16 +206,26 @@ internal static class CertificateFault
             return $"has more intermediate CAs than {anchor.SubjectDN} allows";
         }
 
-        if (anchor.GetExtensionValue(X509Extensions.NameConstraints) is { } extension)
+        ExtensionValues extensions = ExtensionValues.Of(ExtensionsOf(anchor));
+        if (extensions.UnknownCritical is [var unknown, ..])
         {
-            var constraints = new Documents.Pki.NameConstraints(extension.GetOctets());
-            if (NamesOf(path[0]).FirstOrDefault(constraints.Forbids) is { } name)
-            {
-                return $"has the name {name.Value}, which {anchor.SubjectDN} may not sign";
-            }
+            return $"is signed by a CA that has the unsupported critical extension {unknown}";
         }
 
-        return null;
+        return extensions.NameConstraints is { } constraints && NamesOf(path[0]).FirstOrDefault(constraints.Forbids) is { } name
+            ? $"has the name {name.Value}, which {anchor.SubjectDN} may not sign"
+            : null;
+    }
+
+    private static DotNet.X509Extension[] ExtensionsOf(X509Certificate certificate)
+    {
+        X509Extensions? all = certificate.CertificateStructure.Extensions;
+        return
+        [
+            .. from oid in all?.ExtensionOids ?? []
+               let extension = all!.GetExtension(oid)
+               select new DotNet.X509Extension(oid.Id, extension.Value.GetOctets(), extension.IsCritical),
+        ];
     }
 
     private static string? PathProblem(X509Certificate[] path, DateTime now)

@@ -152,7 +152,9 @@ internal sealed partial class EtcdConnection : IDisposable
         try
         {
             await stream.WriteAsync(Request(path), cancellation);
-            Match match = pattern.Match(await reader.ReadToEndAsync(cancellation));
+            char[] page = new char[MaxAnswerBytes];
+            int length = await reader.ReadBlockAsync(page, cancellation);
+            Match match = pattern.Match(new string(page, 0, length));
             return match.Success ? match.Groups[1].Value : null;
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)

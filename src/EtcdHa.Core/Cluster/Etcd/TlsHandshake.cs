@@ -64,7 +64,7 @@ internal sealed class TlsHandshake : AbstractTlsClient, TlsAuthentication
     public static TlsHandshake Verified(string host, EtcdClientCredentials credentials, bool offersHttp2 = false)
         => new(host, credentials, verifiesServer: true, offersHttp2);
 
-    /// <summary>A handshake that accepts any server certificate. Send no secret over such a connection.</summary>
+    /// <summary>A handshake that does not verify the server certificate. Send no secret over such a connection.</summary>
     public static TlsHandshake Unverified(string host, EtcdClientCredentials? credentials = null)
         => new(host, credentials, verifiesServer: false, offersHttp2: false);
 
@@ -73,7 +73,9 @@ internal sealed class TlsHandshake : AbstractTlsClient, TlsAuthentication
     public void NotifyServerCertificate(TlsServerCertificate serverCertificate)
     {
         ServerChain = [.. serverCertificate.Certificate.GetCertificateList().Select(c => new X509Certificate(c.GetEncoded()))];
-        ServerFault = _verifiesServer ? CertificateFault.OfServer(ServerChain, Credentials!.Trust, _host, DateTimeOffset.UtcNow) : null;
+        ServerFault = _verifiesServer
+            ? CertificateFault.OfServer(ServerChain, Credentials!.Trust, _host, DateTimeOffset.UtcNow)
+            : CertificateFault.OfServerKey(ServerChain[0]);
         if (ServerFault is not null)
         {
             throw new TlsFatalAlert(AlertDescription.bad_certificate, ServerFault);
@@ -99,6 +101,20 @@ internal sealed class TlsHandshake : AbstractTlsClient, TlsAuthentication
     }
 
     public override void NotifyAlertReceived(short alertLevel, short alertDescription) => Alert = alertDescription;
+
+    // The library would queue this warning for each request to renegotiate, and a reading client never sends the queue.
+    public override void NotifyAlertRaised(short alertLevel, short alertDescription, string message, Exception cause)
+    {
+        if (alertDescription == AlertDescription.no_renegotiation)
+        {
+            throw new TlsFatalAlert(AlertDescription.unexpected_message, "the server asked for a renegotiation");
+        }
+    }
+
+    // Go limits only the size of the chain (maxHandshakeCertificateMsg).
+    public override int GetMaxHandshakeMessageSize() => 256 * 1024;
+
+    public override int GetMaxCertificateChainLength() => int.MaxValue;
 
     public override void NotifyHandshakeComplete()
     {

@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Documents.Pki;
 internal static partial class GoCertificateRules
 {
     // checkKeySize in crypto/rsa, and defaultMaxRSAKeySize in crypto/tls.
-    private const int MinRsaBits = 1024;
-    private const int MaxPresentedRsaBits = 8192;
+    public const int MinRsaBits = 1024;
+    public const int MaxPresentedRsaBits = 8192;
 
     private const string RsaKey = "1.2.840.113549.1.1.1";
 

@@ -47,6 +47,18 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         Assert.True(new EtcdClientCredentials(_ca.Pem, certificate, file).Key.IsPrivate);
     }
 
+    // YAML indents a key, and a secret store can put it on one line.
+    [Theory]
+    [InlineData("\n    ")]
+    [InlineData(" ")]
+    [InlineData("\t\r")]
+    public void A_key_file_may_have_any_white_space_between_its_lines(string separator)
+    {
+        (string certificate, string key) = _ca.Issue("client");
+
+        Assert.True(new EtcdClientCredentials(_ca.Pem, certificate, key.ReplaceLineEndings(separator)).Key.IsPrivate);
+    }
+
     [Fact]
     public void A_damaged_certificate_or_key_causes_only_a_typed_error()
     {

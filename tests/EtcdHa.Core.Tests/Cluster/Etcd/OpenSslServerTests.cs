@@ -158,6 +158,63 @@ public sealed class OpenSslServerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_trusted_CA_with_an_unknown_critical_extension_is_refused()
+    {
+        Issued ca = Issue("etcd-ca", null, [.. Ca(), new X509Extension("1.2.3.4", [5, 0], true)]);
+
+        Wording.Mentions(await FaultAsync([Issue("infra0", ca, Server())], [ca]) ?? "accepted", "1.2.3.4");
+    }
+
+    // A CA that is issued again by another tool can get another string type.
+    [Fact]
+    public async Task An_issuer_that_is_encoded_unlike_the_subject_of_the_CA_is_refused()
+    {
+        var name = new X500DistinguishedNameBuilder();
+        name.Add("2.5.4.3", "etcd-ca", System.Formats.Asn1.UniversalTagNumber.BMPString);
+        Issued server = Issue("infra0", _ca with { Subject = name.Build() }, Server());
+
+        Wording.Mentions(await FaultAsync([server], [_ca]) ?? "accepted", "not signed by the etcd CA");
+    }
+
+    [Fact]
+    public async Task A_server_key_that_is_too_short_is_refused()
+    {
+        Issued server = Issue("infra0", _ca, Server(), key: RSA.Create(768));
+
+        Wording.Mentions(await FaultAsync([server], [_ca], "-cipher", "DEFAULT:@SECLEVEL=0") ?? "accepted", "key");
+    }
+
+    // An attacker can choose a key with which each signature check takes many seconds.
+    [Fact]
+    public async Task An_issuing_CA_with_a_key_that_Go_does_not_support_is_not_used()
+    {
+        Issued issuing = Issue("issuing", _ca, Ca(), key: ECDsa.Create(ECCurve.NamedCurves.brainpoolP256r1));
+
+        Wording.Mentions(await FaultAsync([Issue("infra0", issuing, Server()), issuing], [_ca]) ?? "accepted", "not signed by the etcd CA");
+    }
+
+    [Theory]
+    [InlineData(12, 10)]
+    [InlineData(1, 40_000)]
+    public async Task A_server_that_appends_a_large_CA_bundle_to_its_certificate_is_accepted(int count, int size)
+    {
+        X509Extension[] extensions = [.. Ca(), new X509Extension("1.2.3.4", new byte[size], false)];
+        Issued[] bundle = [.. Enumerable.Range(0, count).Select(i => Issue($"ca{i}", null, extensions))];
+
+        Assert.Null(await FaultAsync([Issue("infra0", _ca, Server()), .. bundle], [_ca]));
+    }
+
+    [Fact]
+    public async Task A_request_to_renegotiate_ends_the_connection()
+    {
+        EtcdEndpoint endpoint = await StartAsync([Issue("infra0", _ca, Server())], "-tls1_2");
+        await using Stream stream = await EtcdConnection.OpenHttpAsync(endpoint, Client(_ca, [_ca]), Token).Guarded();
+        await stream.WriteAsync("GET /reneg HTTP/1.0\r\n\r\n"u8.ToArray(), Token);
+
+        await Assert.ThrowsAnyAsync<IOException>(() => stream.CopyToAsync(Stream.Null, Token).Guarded());
+    }
+
+    [Fact]
     public async Task A_server_with_only_TLS_1_1_is_refused()
         => Wording.Approve(await FaultAsync([Issue("infra0", _ca, Server())], [_ca], "-tls1_1", "-cipher", "DEFAULT:@SECLEVEL=0"));
 

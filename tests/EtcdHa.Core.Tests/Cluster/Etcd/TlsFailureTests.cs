@@ -123,6 +123,40 @@ public sealed class TlsFailureTests : IDisposable
         Assert.Equal(expected, error.Tls.ToString());
     }
 
+    [Fact]
+    public async Task A_deeply_nested_certificate_causes_a_typed_error()
+    {
+        byte[] hello = [2, 0, 0, 45, 3, 3, .. new byte[32], 0, 0xC0, 0x2B, 0, 0, 5, 0xFF, 1, 0, 1, 0];
+        byte[] nested = [.. Enumerable.Repeat<byte[]>([0x30, 0x80], 7000).SelectMany(pair => pair)];
+        byte[] messages = [.. hello, 11, .. WithLength(WithLength(WithLength(nested)))];
+        await using TestListener server = Answering([22, 3, 3, .. WithLength(messages)[1..]]);
+
+        EtcdConnectionException error = await Assert.ThrowsAsync<EtcdConnectionException>(
+            () => ServedCertificate.ReadAsync(Endpoint(server), null, Token).Guarded());
+
+        Assert.Equal(TlsFailure.Local, error.Tls);
+
+        static byte[] WithLength(byte[] data) => [0, (byte)(data.Length >> 8), (byte)data.Length, .. data];
+    }
+
+    [Integration]
+    [Fact]
+    public async Task An_endless_version_page_is_read_only_up_to_a_limit()
+    {
+        (string pem, string key) = _ca.Issue("localhost", ["127.0.0.1"]);
+        using var certificate = X509Certificate2.CreateFromPem(pem, key);
+        await using var server = TestListener.Start(async (stream, stop) =>
+        {
+            await using var tls = new SslStream(stream);
+            await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificate = certificate }, stop);
+            await tls.WriteAsync("{\"etcdcluster\":\"3.6.0\"}"u8.ToArray(), stop);
+            await tls.WriteAsync(new byte[2 << 20], stop);
+            await Task.Delay(Timeout.Infinite, stop);
+        });
+
+        Assert.Equal("3.6.0", await EtcdConnection.ClusterVersionAsync(Endpoint(server), _ca.Client(), Token).Guarded());
+    }
+
     private static EtcdEndpoint Endpoint(TestListener server) => new(new Uri($"https://127.0.0.1:{server.Address.Port}"));
 
     private static TestListener Answering(byte[] answer) => TestListener.Start(async (stream, stop) =>
