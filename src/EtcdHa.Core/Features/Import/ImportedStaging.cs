@@ -78,7 +78,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
 
     private bool AreLeavesValid(EtcdMember member, DateTimeOffset now) => KubeadmCertificates.LeavesOf(topology, member).All(
         profile => _files.ReadText(folder.CertificatePath(member, profile.Name)) is not { } pem
-            || CertificateChecks.CheckLeaf(pem, CertificateKey.NotInspected, Ca, profile, topology.KeyAlgorithm, now).Count == 0);
+            || CertificateChecks.CheckLeaf(pem, CertificateKey.NotInspected, Ca, profile, topology.KeyAlgorithm, now, isInUse: true) is []);
 
     private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
     {

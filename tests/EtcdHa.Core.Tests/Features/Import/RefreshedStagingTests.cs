@@ -38,6 +38,22 @@ public sealed class RefreshedStagingTests : IDisposable
     }
 
     [Fact]
+    public async Task An_unreachable_member_keeps_its_staged_keys_although_only_an_old_etcd_accepts_its_certificate()
+    {
+        EtcdTopology topology = Topology with { KeyAlgorithm = EtcdKeyAlgorithm.EcdsaP256 };
+        StagingFolder own = new(_files["own"]);
+        EtcdMember member = topology.Members[0];
+        await own.Ca.EnsureAsync(topology, Make.Now, Token);
+        await own.Certificates(topology, member, Make.Now).EnsureAsync(CertificateReplacement.All, Token);
+        string path = own.CertificatePath(member, KubeadmCertificates.ServerName);
+        File.WriteAllText(path, OddCertificate.Of(File.ReadAllText(path), File.ReadAllText(own.CaKeyPath)));
+
+        new ImportedStaging(own, topology, CertificatesOf(own, topology with { Members = [] }), Assert.Fail).Write(Make.Now);
+
+        Assert.True(File.Exists(own.KeyPath(member, KubeadmCertificates.HealthcheckClientName)));
+    }
+
+    [Fact]
     public async Task The_folder_of_a_renamed_member_is_removed()
     {
         StagingFolder own = await StageAsync("own");
