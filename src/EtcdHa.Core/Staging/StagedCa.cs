@@ -74,9 +74,14 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         string certificatePath, byte[]? keyPem, string? keySource, DateTimeOffset now, bool force, bool isInUse = false)
     {
         using PrivateKey? key = StagingFolder.ParseKey(keyPem, out CertificateKey? publicHalf);
-        string certificates = ReadCertificates(certificatePath, keySource, publicHalf, now, isInUse);
-
+        string certificates = ReadCertificates(certificatePath, keySource, publicHalf, now);
         string? oldCertificate = _files.ReadText(_certificatePath);
+
+        // The key of an existing cluster's CA must remain importable, because it is needed to replace that CA.
+        bool isStaged = Pem.Certificates(certificates)
+            .All(der => Pem.Certificates(oldCertificate ?? "").Any(staged => staged.SequenceEqual(der)));
+        Refuse(CertificateChecks.CheckCa(certificates, publicHalf, now, isInUse || isStaged), certificatePath, keySource);
+
         using PrivateKey? oldKey = folder.ReadKey(_keyPath, out CertificateKey? oldPublicHalf);
         CertificateDocument imported = CertificateDocument.TryRead(certificates, out _)!;
         bool keepOldKey = oldKey is not null && imported.BelongsTo(oldKey.PublicKeyInfo);
@@ -104,7 +109,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     public static string RequireImportable(string certificatePath, string keyPath, DateTimeOffset now)
     {
         using PrivateKey? key = StagingFolder.ParseKey(ReadImportFile(keyPath), out CertificateKey? publicHalf);
-        return ReadCertificates(certificatePath, keyPath, publicHalf, now, isInUse: true);
+        return ReadCertificates(certificatePath, keyPath, publicHalf, now);
     }
 
     /// <summary>Loads the CA for signing. Returns null if the CA key is not in the staging folder.</summary>
@@ -207,12 +212,12 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     }
 
     // Reads and validates a CA file. The certificate of the key comes first in the result.
-    private static string ReadCertificates(string certificatePath, string? keyPath, CertificateKey? key, DateTimeOffset now, bool isInUse)
+    private static string ReadCertificates(string certificatePath, string? keyPath, CertificateKey? key, DateTimeOffset now)
     {
         string text = Encoding.UTF8.GetString(ReadImportFile(certificatePath));
         string certificates = string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))
             .OrderByDescending(pem => key is not null && CertificateChecks.IsKeyOf(pem, key)));
-        Refuse(CertificateChecks.CheckCa(certificates, key, now, isInUse), certificatePath, keyPath);
+        Refuse(CertificateChecks.CheckCa(certificates, key, now, isInUse: true), certificatePath, keyPath);
         return certificates;
     }
 

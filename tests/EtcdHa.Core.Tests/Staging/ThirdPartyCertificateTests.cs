@@ -168,6 +168,19 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task The_key_of_a_staged_CA_with_a_negative_serial_number_can_be_imported()
+    {
+        string ca = await CreateCaAsync();
+        Import(ca);
+        File.Delete(_staging.CaKeyPath);
+        File.WriteAllText(_staging.CaCertificatePath, OddCertificate.Of(File.ReadAllText(ca + ".crt"), File.ReadAllText(ca + ".key")));
+
+        _staging.Ca.Import(_staging.CaCertificatePath, ca + ".key", Now, force: false);
+
+        Assert.True(File.Exists(_staging.CaKeyPath));
+    }
+
+    [Fact]
     public async Task A_leaf_with_a_negative_serial_number_is_refused_and_not_staged()
     {
         string ca = await CreateCaAsync();
