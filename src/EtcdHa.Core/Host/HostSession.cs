@@ -158,7 +158,12 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: the script did not
     /// run.</exception>
     public Task<RemoteOutput> ChangeAsync(string what, string script, TimeSpan timeout, CancellationToken cancellationToken)
-        => Lock.ChangeAsync(Script(what, script, timeout), [], cancellationToken);
+        => ChangeAsync(what, script, timeout, [], cancellationToken);
+
+    /// <param name="stages">If the command is killed, the next one deletes the files <c>.etcdha.*</c> in these directories.</param>
+    public Task<RemoteOutput> ChangeAsync(
+        string what, string script, TimeSpan timeout, IEnumerable<string> stages, CancellationToken cancellationToken)
+        => Lock.ChangeAsync(Script(what, script, timeout), stages, cancellationToken);
 
     /// <summary>
     /// Runs a script on the host as root. The script must not change any of the member's files. The caller must check the exit code.

@@ -84,7 +84,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
     /// <summary>
     /// Renews one member's certificates. Waits until the member presents them and accepts the renewed client certificate, and until every
-    /// member that was healthy before is healthy again. If that fails, the old certificates and keys are put back.
+    /// member that was healthy before is healthy again. If that fails or is stopped, the old certificates and keys are put back.
     /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CertificateNotReloaded</c>: the process on the member's port does not use the renewed
     /// certificate files.</exception>
@@ -111,7 +111,16 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
 
         context.Log.Verbose($"{member}: copying the new certificates");
-        await PlaceAsync(session, renewal, cancellationToken);
+        try
+        {
+            await PlaceAsync(session, renewal, cancellationToken);
+        }
+        catch (Exception e) when (previous is not null && e is (EtcdHaException or OperationCanceledException))
+        {
+            await TryCleanUpAsync(member, previous.DiscardAsync);
+            throw;
+        }
+
         IReadOnlyDictionary<string, string> shown = new Dictionary<string, string>();
         if (renewal.AnswersOnlyPeers && !before.Any(row => row.HasQuorum == true))
         {
@@ -120,8 +129,18 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
         else if (renewal.IsEtcdRunning)
         {
-            shown = await Verifier.VerifyAsync(
-                member, issued, access, before, () => RollBackAsync(renewal, previous, cancellationToken), cancellationToken);
+            try
+            {
+                shown = await Verifier.VerifyAsync(
+                    member, issued, access, before, () => RollBackAsync(renewal, previous, cancellationToken), cancellationToken);
+            }
+            catch (OperationCanceledException) when (previous is not null && _placed.ContainsKey(member.Name))
+            {
+                // An operator is most likely to stop the command while it waits for a member that the new certificates have broken.
+                await TryCleanUpAsync(member, token => PutBackAsync(member, previous, token));
+                throw;
+            }
+
             context.Log.Verbose($"{member}: etcd serves the new certificates");
         }
         else
@@ -180,18 +199,38 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
         try
         {
-            await previous.RestoreAsync(cancellationToken);
+            await PutBackAsync(renewal.Member, previous, cancellationToken);
         }
         catch (EtcdHaException e)
         {
             return $"The old certificates could not be put back: {e.Message}";
         }
 
-        // The staging folder now has the only copy of the new keys.
-        _placed.TryRemove(renewal.Member.Name, out _);
         return await Verifier.PresentsAsync(renewal.Member, renewal.ServedSerials, cancellationToken)
             ? "The old certificates and keys were put back, and the member serves them."
             : "The old certificates and keys were put back, but the member does not serve them.";
+    }
+
+    private async Task PutBackAsync(EtcdMember member, PreviousCertificates previous, CancellationToken cancellationToken)
+    {
+        await previous.RestoreAsync(cancellationToken);
+
+        // The staging folder now has the only copy of the new keys.
+        _placed.TryRemove(member.Name, out _);
+    }
+
+    // Runs after a stop request too, so it has its own time limit.
+    private async Task TryCleanUpAsync(EtcdMember member, Func<CancellationToken, Task> cleanUp)
+    {
+        using var limit = new CancellationTokenSource(RenewalInspector.AnswerTimeout);
+        try
+        {
+            await cleanUp(limit.Token);
+        }
+        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
+        {
+            context.Log.Verbose($"{member}: the cleanup after the unfinished renewal failed: {e.Message}");
+        }
     }
 
     private async Task IssueAsync(MemberRenewal renewal, CancellationToken cancellationToken)

@@ -5,12 +5,13 @@ namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>
 /// Keeps the certificates and keys that a renewal replaces, until the new ones are verified. The copies stay on the host, in memory. Those
-/// of an interrupted renewal disappear at the next renewal or reboot.
+/// of a killed renewal disappear at a reboot, or when the next command locks the host.
 /// </summary>
 /// <param name="paths">Each key comes before its certificate.</param>
 internal sealed class PreviousCertificates(HostSession session, IReadOnlyList<string> paths)
 {
-    private const string Folder = "/run/etcdha-renewal";
+    private const string Stage = "/run/etcdha";
+    private const string Folder = Stage + "/.etcdha.renewal";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
@@ -50,6 +51,6 @@ internal sealed class PreviousCertificates(HostSession session, IReadOnlyList<st
     private async Task RunAsync(string what, string body, CancellationToken cancellationToken)
     {
         string script = $"set -e\nkept={Folder}\nset -- {PosixShell.Join([.. paths])}\n{body.ReplaceLineEndings("\n")}\n";
-        (await session.ChangeAsync(what, script, Timeout, cancellationToken)).ThrowIfFailed();
+        (await session.ChangeAsync(what, script, Timeout, [Stage], cancellationToken)).ThrowIfFailed();
     }
 }

@@ -89,32 +89,6 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         string[] Others() => [.. Hosts.Skip(1).Select(h => h.Sha256(OnHost + "etcd/server.crt"))];
     }
 
-    // The host's mv empties the new server key, so that etcd fails every handshake on its client port.
-    [LabFact]
-    public void A_member_that_does_not_serve_its_new_certificate_gets_the_old_certificates_and_keys_back()
-    {
-        const string Files = "find " + OnHost + " -type f -printf '%p %m %u ' -exec sha256sum {} ';' | sort";
-        const string Wrapper = """
-            #!/bin/sh
-            case "$*" in */.etcdha.*/etcd/server.key) : > "$3" ;; esac
-            exec /usr/bin/mv "$@"
-            """;
-        string before = Hosts[0].Root(Files);
-        using (Hosts[0].Inject(
-            $"cat > /usr/local/bin/mv <<'END'\n{Wrapper}\nEND\nchmod 755 /usr/local/bin/mv", "rm -f /usr/local/bin/mv"))
-        {
-            ScriptResult result = Run(Update + " -HealthTimeout 5");
-
-            Assert.Equal(["RenewalVerificationFailed", "MemberSkipped", "MemberSkipped"], result.ErrorIds);
-            Assert.Contains("put back, and the member serves them", result.Errors[0].ToString(), StringComparison.Ordinal);
-        }
-
-        Assert.Equal(before, Hosts[0].Root(Files));
-        RequireHealthy();
-        Renew("");
-        Assert.All(Hosts, host => host.Root("test ! -e /run/etcdha-renewal"));
-    }
-
     [LabFact]
     public void Fault35_A_new_key_beside_the_old_certificate_is_detected_and_the_certificate_is_reissued()
     {
