@@ -8892,7 +8892,7 @@
     </command:details>
     <maml:description>
       <maml:para>Before you run this cmdlet, create certificate signing requests with New-EtcdCertificateRequest and have your CA sign them. Also import the CA certificate with Import-EtcdCertificateAuthority. The files with the signed certificates must be in PEM format. A file can have any name and can contain several certificates. The cmdlet uses each certificate's public key to find the matching request.</maml:para>
-      <maml:para>A certificate must be signed by the CA in the staging folder and be currently valid. It must also have the names and extended key usages that the topology requires. If a certificate does not meet these requirements, an error lists every problem, and nothing is imported from the file that contains the certificate.</maml:para>
+      <maml:para>A certificate must be signed by the CA in the staging folder and be currently valid. It must also have the names and extended key usages that the topology requires. If a certificate does not meet these requirements, an error lists every problem, and no file is imported.</maml:para>
       <maml:para>If a member has all four of its certificates after the import, the cmdlet returns an EtcdCertificateSet for that member, as New-EtcdCertificateSet does. If a member still lacks certificates, the cmdlet returns the imported certificates and warns about the missing ones.</maml:para>
     </maml:description>
     <command:syntax>

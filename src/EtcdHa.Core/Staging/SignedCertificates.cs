@@ -25,7 +25,21 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     /// the staging folder also causes an exception of this type.</exception>
     public IReadOnlyList<EtcdMemberCertificate> Import(IReadOnlyCollection<EtcdMember> members, bool force)
     {
-        string ca = folder.Ca.ReadPair(topology, now).CertificatePem;
+        string ca = ReadCa();
+        return [.. Accepted(ca, members, force, []).Select(signed => Stage(signed.Pem, signed.Request, ca))];
+    }
+
+    /// <summary>Throws the errors of <see cref="Import"/>, but writes nothing.</summary>
+    /// <param name="planned">The certificates of the files that were checked before, by their path in the staging folder. Those of this
+    /// file are added.</param>
+    public void RequireImportable(IReadOnlyCollection<EtcdMember> members, bool force, Dictionary<string, string> planned)
+        => Accepted(ReadCa(), members, force, planned);
+
+    private string ReadCa() => folder.Ca.ReadPair(topology, now).CertificatePem;
+
+    private (string Pem, Request Request)[] Accepted(
+        string ca, IReadOnlyCollection<EtcdMember> members, bool force, Dictionary<string, string> planned)
+    {
         string text = Encoding.UTF8.GetString(StagedCa.ReadImportFile(path));
         string[] all = [.. Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))];
         if (all.Length == 0)
@@ -45,7 +59,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
             }
             else if (members.Contains(request.Member))
             {
-                Check(pem, request, ca, force);
+                Check(pem, request, ca, force, planned);
             }
         }
 
@@ -55,10 +69,10 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         }
 
         var selected = signed.Where(s => s.Request is not null && members.Contains(s.Request.Member));
-        return [.. selected.Select(s => Stage(s.Pem, s.Request!, ca))];
+        return [.. selected.Select(s => (s.Pem, s.Request!))];
     }
 
-    private void Check(string pem, Request request, string ca, bool force)
+    private void Check(string pem, Request request, string ca, bool force, Dictionary<string, string> planned)
     {
         (EtcdMember member, CertificateProfile profile, CertificateKey? key) = request;
         IReadOnlyList<string> Findings(string pem) => CertificateChecks.CheckLeaf(pem, key, ca, profile, topology.KeyAlgorithm, now);
@@ -71,10 +85,13 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         }
 
         string place = folder.CertificatePath(member, profile.Name);
-        if (!force && _files.ReadText(place) is { } existing && existing != pem && Findings(existing).Count == 0)
+        string? existing = planned.GetValueOrDefault(place) ?? _files.ReadText(place);
+        if (!force && existing is not null && existing != pem && Findings(existing).Count == 0)
         {
             throw new EtcdCertificateException(EtcdError.CertificateAlreadyExists, place, path);
         }
+
+        planned[place] = pem;
     }
 
     private EtcdMemberCertificate Stage(string pem, Request request, string ca)

@@ -14,8 +14,8 @@ namespace EtcdHa.Commands;
 /// import the CA certificate with Import-EtcdCertificateAuthority. The files with the signed certificates must be in PEM format. A file can
 /// have any name and can contain several certificates. The cmdlet uses each certificate's public key to find the matching request.</para>
 /// <para>A certificate must be signed by the CA in the staging folder and be currently valid. It must also have the names and extended key
-/// usages that the topology requires. If a certificate does not meet these requirements, an error lists every problem, and nothing is
-/// imported from the file that contains the certificate.</para>
+/// usages that the topology requires. If a certificate does not meet these requirements, an error lists every problem, and no file is
+/// imported.</para>
 /// <para>If a member has all four of its certificates after the import, the cmdlet returns an EtcdCertificateSet for that member, as
 /// New-EtcdCertificateSet does. If a member still lacks certificates, the cmdlet returns the imported certificates and warns about the
 /// missing ones.</para>
@@ -38,6 +38,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
     private const string ByLiteralPath = "LiteralPath";
 
     private readonly List<string> _files = [];
+    private int _unresolvedPaths;
 
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
@@ -73,7 +74,12 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
         bool literal = ParameterSetName == ByLiteralPath;
         foreach (string path in literal ? LiteralPath : Path)
         {
-            this.Attempt(path, () => _files.AddRange(FilePaths.Existing(this, path, literal)));
+            _unresolvedPaths++;
+            this.Attempt(path, () =>
+            {
+                _files.AddRange(FilePaths.Existing(this, path, literal));
+                _unresolvedPaths--;
+            });
         }
     }
 
@@ -93,19 +99,30 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
     {
         EtcdTopology topology = works[0].Topology;
         EtcdCertificateAuthority ca = staging.Ca.Read(now);
-        List<EtcdMemberCertificate> imported = [];
-        foreach (string file in _files.Distinct(StringComparer.Ordinal))
+        EtcdMember[] members = [.. works.Select(w => w.Member)];
+        string[] files = [.. _files.Distinct(StringComparer.Ordinal)];
+        Dictionary<string, string> planned = [];
+        List<SignedCertificates> accepted = [];
+        foreach (string file in files)
         {
             cancellationToken.ThrowIfCancellationRequested();
             pipeline.Attempt(file, () =>
             {
                 var signed = new SignedCertificates(staging, topology, file, now);
-                imported.AddRange(signed.Import([.. works.Select(w => w.Member)], Force));
-                foreach (string warning in signed.Warnings)
-                {
-                    pipeline.WriteWarning(warning);
-                }
+                signed.RequireImportable(members, Force, planned);
+                accepted.Add(signed);
             });
+        }
+
+        if (_unresolvedPaths > 0 || accepted.Count < files.Length)
+        {
+            return;
+        }
+
+        EtcdMemberCertificate[] imported = [.. accepted.SelectMany(signed => signed.Import(members, Force))];
+        foreach (string warning in accepted.SelectMany(signed => signed.Warnings))
+        {
+            pipeline.WriteWarning(warning);
         }
 
         foreach (EtcdMemberCertificate certificate in imported)
@@ -113,7 +130,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
             pipeline.WriteVerbose($"{certificate.Member}: {certificate.Path}: {certificate.Status}");
         }
 
-        if (imported.Count > 0)
+        if (imported.Length > 0)
         {
             foreach (string warning in CertificateChecks.CaWarnings(ca, imported.Max(c => c.NotAfter) - now, now))
             {

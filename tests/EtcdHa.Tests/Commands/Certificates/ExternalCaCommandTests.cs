@@ -68,17 +68,24 @@ public sealed class ExternalCaCommandTests : CommandTest
         Wording.Approve(One<string>("\"$warnings\""));
     }
 
-    [Fact]
-    public void A_refused_file_is_an_error_and_the_other_files_are_imported()
+    [Theory]
+    [InlineData("./theirs/pki/etcd/ca.crt", "CertificateRequestNotFound")]
+    [InlineData("./absent.crt", "PathNotFound")]
+    [InlineData("./theirs/infra0/pki/etcd/peer.crt", "CertificateAlreadyExists")]
+    public void If_one_file_is_refused_no_file_is_imported(string file, string errorId)
     {
         Sign();
-        File.Copy(Folder["theirs/pki/etcd/ca.crt"], Folder["signed/infra0-etcd-peer.pem"], overwrite: true);
-        ScriptResult result =
-            Session.Invoke("$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./signed/* -WarningAction Ignore");
-        Assert.Equal(
-            "CertificateRequestNotFound,EtcdHa.Commands.ImportEtcdCertificateCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
-        Assert.Equal(["infra1", "infra2"], result.Output.Select(o => o.BaseObject).OfType<EtcdCertificateSet>().Select(s => s.Member.Name));
-        Assert.Equal(3, result.Output.Select(o => o.BaseObject).OfType<EtcdMemberCertificate>().Count());
+
+        // This issues a second certificate for the same request.
+        File.Delete(Folder["theirs/infra0/pki/etcd/peer.crt"]);
+        Run("$null = $topology | New-EtcdCertificateSet -StagingPath ./theirs");
+        IReadOnlyList<string> before = Folder.Tree();
+
+        ScriptResult result = Session.Invoke($"$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./signed/*, {file}");
+
+        Assert.Equal([errorId], result.ErrorIds);
+        Assert.Empty(result.Output);
+        Assert.Equal(before, Folder.Tree());
     }
 
     [Fact]

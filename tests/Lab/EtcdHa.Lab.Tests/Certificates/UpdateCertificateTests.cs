@@ -121,7 +121,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault40_A_signed_peer_certificate_without_client_usage_is_refused_and_the_others_are_imported()
+    public void Fault40_A_signed_peer_certificate_without_client_usage_is_refused_until_it_is_signed_again()
     {
         string member = $" -Member {Hosts[0].Name}";
         string signed = Directory.CreateDirectory(Path.Combine(Cluster.Folder, "signed")).FullName;
