@@ -27,8 +27,10 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
             Run<EtcdMemberStatus>("$topology | Get-EtcdMember -StagingPath $staging"),
             row => Assert.Equal((0, EtcdDataState.Consistent), (row.Alarms?.Count, row.Consistency)));
 
-        ILookup<EtcdMetric, EtcdMeasurement> measured =
-            Run<EtcdMeasurement>("$topology | Measure-EtcdCluster -StagingPath $staging").ToLookup(m => m.Metric);
+        // The member that has just restarted measures its first round trips only after several seconds.
+        ILookup<EtcdMetric, EtcdMeasurement> measured = LabClock.Poll(
+            60, () => Run<EtcdMeasurement>("$topology | Measure-EtcdCluster -StagingPath $staging").ToLookup(m => m.Metric),
+            rows => rows[EtcdMetric.PeerRoundTrip].Count() == 6);
         Assert.Equal(Enum.GetValues<EtcdMetric>(), measured.Select(m => m.Key).Order());
         Assert.Equal(6, measured[EtcdMetric.PeerRoundTrip].Count());
         Assert.All(measured[EtcdMetric.PeerRoundTrip], m => Assert.Contains(m.Peer, Hosts.Select(h => h.Name)));
