@@ -9,7 +9,7 @@ public sealed class UnsupportedCertificateTests(LabCluster cluster) : LabTest(cl
     private const string Pki = "/etc/kubernetes/pki";
 
     [LabFact]
-    public void A_cluster_with_negative_serial_numbers_is_imported_and_backed_up_and_cannot_be_upgraded_until_its_CA_is_rotated()
+    public void A_cluster_with_negative_serial_numbers_is_imported_restored_and_repaired_but_not_upgraded_until_its_CA_is_rotated()
     {
         // This records the cluster's UID on the hosts. Without a record, the import would derive another UID from the changed CA.
         Run($"$topology | Update-EtcdCertificate -StagingPath $staging -Member {Hosts[0].Name} -Name etcd/server").RequireNoErrors();
@@ -28,6 +28,10 @@ public sealed class UnsupportedCertificateTests(LabCluster cluster) : LabTest(cl
         Assert.Contains(import.Warnings, warning => warning.Contains("negative serial number", StringComparison.Ordinal));
         Assert.Equal([false, false], ArePassed());
         Run(On($"Backup-EtcdCluster -Path {Cluster.Folder}/negative")).RequireNoErrors();
+        string restore = $"Restore-EtcdCluster -SnapshotPath {Cluster.Folder}/negative -Rollback -ClusterName 'infra0,infra1,infra2'";
+        Run(On(restore + " -Confirm:$false"), TimeSpan.FromMinutes(4)).RequireNoErrors();
+        Run(On($"Stop-EtcdMember -Member {Hosts[2].Name} -Confirm:$false")).RequireNoErrors();
+        Run(On($"Repair-EtcdMember -Member {Hosts[2].Name} -Confirm:$false"), TimeSpan.FromMinutes(4)).RequireNoErrors();
         ScriptResult upgrade = Run(On("Update-EtcdCluster -EtcdVersion 3.5.99 -WhatIf"));
         Assert.Equal(["UpgradeRefused"], upgrade.ErrorIds);
         Assert.Contains("etcd/ca: current etcd versions do not support a negative", $"{upgrade.Errors[0]}", StringComparison.Ordinal);
@@ -38,7 +42,27 @@ public sealed class UnsupportedCertificateTests(LabCluster cluster) : LabTest(cl
 
         Assert.Equal([true, true], ArePassed());
         Run("$topology | Import-EtcdCluster -Refresh -StagingPath $staging -IncludeCaKey -Confirm:$false").RequireNoErrors();
+
+        // The refresh has deleted the members' keys, which other tests expect in the staging folder.
+        Run("$topology | New-EtcdCertificateSet -StagingPath $staging -Reissue -Confirm:$false").RequireNoErrors();
+        Run("$topology | Update-EtcdCertificate -StagingPath $staging").RequireNoErrors();
         RequireHealthy();
+    }
+
+    [LabFact]
+    public void An_API_server_certificate_with_a_negative_serial_number_prevents_an_upgrade()
+    {
+        const string Folder = "/etc/control-plane/pki";
+        const string Upgrade = "$topology | Update-EtcdCluster -EtcdVersion 3.5.99 -WhatIf -StagingPath $staging";
+        const string Problem = "apiserver-etcd-client: current etcd versions do not support a negative";
+        LabHost controlPlane = LabEnvironment.Hosts(4)[3];
+        using var staged = new StagedTopologyFile(Cluster.Staging);
+        using IDisposable removed = controlPlane.Inject("true", "rm -rf /etc/control-plane");
+        Run($"$topology | Copy-EtcdClientFiles ubuntu@{controlPlane.Address} -StagingPath $staging -CertificatesDirectory {Folder}")
+            .RequireNoErrors();
+        controlPlane.Write($"{Folder}/apiserver-etcd-client.crt", Negative(Hosts[0], "apiserver-etcd-client"));
+
+        Assert.Contains(Problem, string.Concat(Run(Upgrade).Errors), StringComparison.Ordinal);
     }
 
     // The certificate lacks the extended key usage clientAuth.
