@@ -81,10 +81,18 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
+        // Otherwise, a renewal could not replace a certificate that current etcd rejects.
+        if (IsRejected(this) && !IsRejected(staged))
+        {
+            return false;
+        }
+
         // notBefore does not say when the staged certificate was issued, because kubeadm copies it from the CA. Use the earlier of two
         // estimates: the file's time is too late if the folder was copied, and notAfter minus the validity is too late if the validity was
         // shortened since.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
+
+        static bool IsRejected(PlacedCertificate file) => GoCertificateRules.Problems(file.Documents, isCaFile: false).Count > 0;
     }
 }

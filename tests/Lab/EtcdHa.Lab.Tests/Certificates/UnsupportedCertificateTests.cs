@@ -50,7 +50,7 @@ public sealed class UnsupportedCertificateTests(LabCluster cluster) : LabTest(cl
     }
 
     [LabFact]
-    public void An_API_server_certificate_with_a_negative_serial_number_prevents_an_upgrade()
+    public void An_API_server_certificate_with_a_negative_serial_number_prevents_an_upgrade_until_it_is_renewed()
     {
         const string Folder = "/etc/control-plane/pki";
         const string Upgrade = "$topology | Update-EtcdCluster -EtcdVersion 3.5.99 -WhatIf -StagingPath $staging";
@@ -63,6 +63,8 @@ public sealed class UnsupportedCertificateTests(LabCluster cluster) : LabTest(cl
         controlPlane.Write($"{Folder}/apiserver-etcd-client.crt", Negative(Hosts[0], "apiserver-etcd-client"));
 
         Assert.Contains(Problem, string.Concat(Run(Upgrade).Errors), StringComparison.Ordinal);
+        Run("$topology | Update-EtcdCertificate -StagingPath $staging -Name apiserver-etcd-client").RequireNoErrors();
+        Assert.DoesNotContain(Problem, string.Concat(Run(Upgrade).Errors), StringComparison.Ordinal);
     }
 
     // The certificate lacks the extended key usage clientAuth.
