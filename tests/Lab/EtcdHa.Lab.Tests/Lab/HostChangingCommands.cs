@@ -5,7 +5,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 internal static class HostChangingCommands
 {
     /// <summary>Cmdlets that connect to hosts and support -WhatIf, but write only on the workstation.</summary>
-    private static readonly string[] WorkstationOnly = ["Backup-EtcdCluster", "Copy-EtcdBackup", "Import-EtcdCluster"];
+    private static readonly string[] WorkstationOnly = ["Backup-EtcdCluster", "Copy-EtcdBackup", "Export-EtcdStatus", "Import-EtcdCluster"];
 
     /// <summary>Cmdlets that refuse every cluster that EtcdHa manages. MigrationTests covers them.</summary>
     private static readonly string[] OtherManagersOnly = ["Move-EtcdCluster"];
