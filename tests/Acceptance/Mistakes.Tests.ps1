@@ -163,7 +163,8 @@ Describe 'The pipeline of the kubeadm guide' {
     }
 
     It 'reports PortTaken if another process uses the peer port' -Tag FirstStart {
-        $listener = 'use IO::Socket::INET; $s = IO::Socket::INET->new(LocalPort => 2380, Listen => 1) or die; sleep 300'
+        # The previous test's connections can still be in TIME_WAIT on this port.
+        $listener = 'use IO::Socket::INET; $s = IO::Socket::INET->new(LocalPort => 2380, Listen => 1, ReuseAddr => 1) or die; sleep 300'
         Invoke-Lab ssh $second.Name "sudo systemd-run --collect --unit squatter perl -e '$listener'"
         try { $run = Invoke-Guide } finally { Invoke-Lab ssh $second.Name 'sudo systemctl stop squatter' }
 

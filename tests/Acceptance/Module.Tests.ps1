@@ -75,7 +75,8 @@ Describe 'Invalid input' {
     }
 
     It 'gives a warning if the number of members is even' {
-        (New-EtcdMember a 10.0.0.6), (New-EtcdMember b 10.0.0.7) | New-EtcdTopology -WarningVariable warnings -WarningAction SilentlyContinue | Out-Null
+        (New-EtcdMember a 10.0.0.6), (New-EtcdMember b 10.0.0.7) |
+            New-EtcdTopology -KubernetesVersion v1.36.3 -WarningVariable warnings -WarningAction SilentlyContinue | Out-Null
         $warnings | Should -HaveCount 1
     }
 
