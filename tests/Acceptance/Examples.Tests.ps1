@@ -16,6 +16,7 @@ BeforeDiscovery {
         'EtcdVersion 3\.6\.11 -HoldLast|-Downgrade|Update-EtcdCluster -Undo'  = 'an upgrade to etcd 3.6'
         'EtcdMember.* -Address 10\.0\.1\.|Restore-Etcd.*=10\.0\.[12]\.'       = 'hosts in another network'
         'Remove-EtcdMember -MemberId'                                         = 'a member with that ID'
+        'Get-EtcdLog.* -Wait'                                                 = 'a person who presses Ctrl+C'
     }
 
     # Each of these examples gets a new cluster, in the state that the example is written for. The first match counts.
