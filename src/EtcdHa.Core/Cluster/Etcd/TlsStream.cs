@@ -133,7 +133,7 @@ internal sealed class TlsStream : Stream
             }
             catch (IOException) when (_readFailure is not null)
             {
-                // The output was the alert that tells the server why the handshake failed.
+                // The output was only the alert that reports the failed handshake to the server.
             }
         }
 

@@ -247,7 +247,7 @@ public sealed class OpenSslServerTests : IAsyncLifetime
                 byte[] body = new byte[(header[3] << 8) | header[4]];
                 await server.ReadExactlyAsync(body, stop);
 
-                // Only the page of s_server is this long.
+                // Only the HTTP response of s_server is this long.
                 bool isResponse = body.Length > 1000 && isCut.TrySetResult();
                 await client.WriteAsync((byte[])[.. header, .. isResponse ? body[..^1] : body], stop);
             }
