@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Features.Install;
 
@@ -93,6 +94,9 @@ public static class Display
 
     /// <summary>Joins all items of a list with commas for display. By default, PowerShell would show only the first four items.</summary>
     public static string Joined(IEnumerable? items) => string.Join(", ", items?.Cast<object>() ?? []);
+
+    /// <summary>Joins etcd flags or environment variables for display, without the values of secret ones.</summary>
+    public static string Settings(IEnumerable<object> settings) => Joined(settings.Select(setting => Redaction.Setting(new($"{setting}"))));
 
     /// <summary>Returns kubeadm's name for a key algorithm, such as <c>ECDSA-P256</c>; empty if kubeadm does not support it.</summary>
     public static string Algorithm(EtcdKeyAlgorithm? algorithm) => algorithm?.KubeadmName() ?? "";

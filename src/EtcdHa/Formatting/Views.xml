@@ -21,7 +21,7 @@
     <Column As="OrDefault">SshTarget</Column>
     <Column As="OrDefault" Align="Right">ClientPort</Column>
     <Column As="OrDefault" Align="Right">PeerPort</Column>
-    <Column As="Joined">ExtraArgs</Column>
+    <Column As="Settings">ExtraArgs</Column>
   </Table>
   <List Type="EtcdTopology">
     <Column Optional="true">Name</Column>
@@ -40,8 +40,8 @@
     <Column As="Duration">CaCertificateValidity</Column>
     <Column Row="Token">InitialClusterToken</Column>
     <Column As="Ssh">Ssh</Column>
-    <Column As="Joined" Optional="true">ExtraArgs</Column>
-    <Column As="Joined" Optional="true">ExtraEnvs</Column>
+    <Column As="Settings" Optional="true">ExtraArgs</Column>
+    <Column As="Settings" Optional="true">ExtraEnvs</Column>
     <Column As="Joined" Optional="true">ServerCertSans</Column>
     <Column As="Joined" Optional="true">PeerCertSans</Column>
   </List>

@@ -30,6 +30,19 @@ public sealed class DisplayTests : IDisposable
         Assert.Equal("infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8, infra3=10.0.0.9, infra4=10.0.0.10", Display.Members(Topology));
 
     [Fact]
+    public void The_views_of_a_topology_and_its_members_show_no_password()
+    {
+        string shown = string.Concat(_session.Invoke("""
+            $member = New-EtcdMember infra0 10.0.0.6 -ExtraArg discovery-user=root:sesame
+            $topology = New-EtcdTopology $member -ExtraArg discovery-password=sesame -ExtraEnv GOGC=50, A_TOKEN=sesame
+            $topology, $member | ForEach-Object { $_ | Out-String -Width 200 }
+            """).Output);
+
+        Wording.Mentions(shown, "discovery-user=", "discovery-password=", "GOGC=50", "A_TOKEN=");
+        Assert.DoesNotContain("sesame", shown, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Default_settings_are_shown_instead_of_blanks()
     {
         Assert.Equal("default", Display.OrDefault(null));

@@ -14,12 +14,12 @@ internal static class Redaction
     private static readonly string[] SecretWords =
     [
         "passw", "passphrase", "secret", "token", "credential", "signature", "apikey", "api-key", "api_key", "accesskey", "access-key",
-        "access_key", "discovery-user",
+        "access_key", "discovery-user", "certificateKey",
     ];
 
     // The fields in which etcd's requests and Kubernetes' objects hold their content.
     private static readonly string[] ContentNames = ["value", "val", "data", "variable-value"];
-    private static readonly string[] PublicEndings = ["initial-cluster-token", "-file", "-path", "-dir", "-ttl"];
+    private static readonly string[] PublicEndings = ["initial-cluster-token", "initialClusterToken", "-file", "-path", "-dir", "-ttl"];
 
     // Sources: HTTP's Authorization header, and simple_token.go and store.go in etcd's auth package.
     private static readonly string[] Phrases = ["Bearer", "Basic", "deleting token", "token is"];
@@ -32,7 +32,18 @@ internal static class Redaction
 
     /// <summary>Returns the value of a flag, or of a field in a log line.</summary>
     public static string Value(string name, string value)
-        => value.Length > 0 && (IsSecretName(name) || IsContentName(name)) ? Mark : Line(value);
+    {
+        if (value.Length > 0 && (IsSecretName(name) || IsContentName(name)))
+        {
+            return Mark;
+        }
+
+        int loginEnd = IsProxyName(name) ? UserInformation(value, 0).End : 0;
+        return loginEnd > 0 ? Mark + Line(value[loginEnd..]) : Line(value);
+    }
+
+    /// <summary>Returns a flag or a variable in the form <c>name=value</c>.</summary>
+    public static string Setting(EtcdNameValue setting) => $"{setting.Name}={Value(setting.Name, setting.Value)}";
 
     /// <summary>Returns the same string if the line has no secret.</summary>
     public static string Line(string line)
@@ -98,6 +109,20 @@ internal static class Redaction
         return string.Concat(lines.Select(line => line + "\n"));
     }
 
+    /// <summary>Whether a flag, a variable or a field with this name holds a secret.</summary>
+    public static bool IsSecretName(ReadOnlySpan<char> name)
+    {
+        foreach (string word in SecretWords)
+        {
+            if (name.Contains(word, StringComparison.OrdinalIgnoreCase))
+            {
+                return !EndsWithAny(name.ToString().Replace('_', '-'), PublicEndings, StringComparison.OrdinalIgnoreCase);
+            }
+        }
+
+        return false;
+    }
+
     // A comment can hold anything. systemctl cat names each file in a comment.
     private static string WithoutComment(string line)
     {
@@ -134,18 +159,24 @@ internal static class Redaction
         }
 
         int start = line.Length - line.AsSpan(separator + 1).TrimStart(' ').Length;
+        if (line[separator] == '=' && IsProxyName(name) && UserInformation(line, start) is var login && login.End > login.Start)
+        {
+            return login;
+        }
+
         if (name[0] == '-')
         {
             bool hasValue = line[separator] == '=' || !line.AsSpan(start).TrimStart("\"'\\").StartsWith("--");
 
-            // etcdctl and curl take user:password.
-            bool isSecret = IsSecretName(name) || name is "--user";
+            // etcdctl and curl take user:password. journalctl takes a unit after -u.
+            bool isLogin = name is "--user" || (name is "-u" && line.AsSpan(start..Until(line, start, " ").End).Contains(':'));
+            bool isSecret = IsSecretName(name) || isLogin;
             return hasValue && isSecret ? Quoted(line, start) ?? Until(line, start, " --", "\",\"") : default;
         }
 
         return line[separator] switch
         {
-            ' ' => EndsWithAny(before, Phrases) ? Word(line, start) : default,
+            ' ' => EndsWithAny(before, Phrases, StringComparison.Ordinal) ? Word(line, start) : default,
             '=' when IsVariable(name) || name is "Environment" => (start, line.Length),
             '=' or ':' => Field(line, name, named[..nameStart], start),
             _ => default,
@@ -246,18 +277,8 @@ internal static class Redaction
     private static bool IsVariable(ReadOnlySpan<char> name)
         => name.Length > 2 && char.IsAsciiLetter(name[0]) && !name.ContainsAnyExcept(VariableCharacters);
 
-    private static bool IsSecretName(ReadOnlySpan<char> name)
-    {
-        foreach (string word in SecretWords)
-        {
-            if (name.Contains(word, StringComparison.OrdinalIgnoreCase))
-            {
-                return !EndsWithAny(name, PublicEndings);
-            }
-        }
-
-        return false;
-    }
+    // The address of a proxy can have a login but no scheme.
+    private static bool IsProxyName(ReadOnlySpan<char> name) => name.EndsWith("proxy", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsContentName(ReadOnlySpan<char> name)
     {
@@ -272,11 +293,11 @@ internal static class Redaction
         return false;
     }
 
-    private static bool EndsWithAny(ReadOnlySpan<char> text, string[] endings)
+    private static bool EndsWithAny(ReadOnlySpan<char> text, string[] endings, StringComparison comparison)
     {
         foreach (string ending in endings)
         {
-            if (text.EndsWith(ending, StringComparison.Ordinal))
+            if (text.EndsWith(ending, comparison))
             {
                 return true;
             }

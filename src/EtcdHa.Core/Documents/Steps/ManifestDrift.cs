@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.StaticPods;
 
@@ -12,8 +13,8 @@ internal static class ManifestDrift
     {
         string[] old = [.. found.FlagLines(BootstrapFlags.Includes)];
         string[] now = [.. desired.FlagLines(BootstrapFlags.Includes)];
-        string flags = string.Concat(old.Except(now).Select(flag => $"- {flag}\n").Concat(now.Except(old).Select(flag => $"+ {flag}\n")));
-        return (flags + OfOutline(found, desired)).TrimEnd('\n');
+        IEnumerable<string> flags = old.Except(now).Select(flag => $"- {flag}").Concat(now.Except(old).Select(flag => $"+ {flag}"));
+        return (string.Concat(flags.Select(line => Redaction.Line(line) + "\n")) + OfOutline(found, desired)).TrimEnd('\n');
     }
 
     /// <summary>Returns the differences apart from etcd's flags and image, as a unified diff; empty if there are none.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.RegularExpressions;
 using DiffPlex.Renderer;
 
@@ -25,35 +26,58 @@ internal static partial class TextDiff
         }
 
         string diff = UnidiffRenderer.GenerateUnidiff(old, desired, ignoreWhitespace: false);
-        return string.Concat(diff.Split(["\r\n", "\n"], StringSplitOptions.RemoveEmptyEntries).Skip(2)
-            .Select(line => line[0] == '@' ? $"{Header(line)}\n" : $"{line[0]}{WithoutSecret(line[1..])}\n"));
+        IEnumerable<string> lines = diff.Split(["\r\n", "\n"], StringSplitOptions.RemoveEmptyEntries).Skip(2);
+        return WithoutSecrets(lines, SecretMask.LinesOf(old), SecretMask.LinesOf(desired));
     }
 
     /// <summary>Returns the added and removed lines of a diff from <see cref="Unified"/>, with their signs.</summary>
     public static IEnumerable<string> ChangedLines(string diff) => diff.Split('\n').Where(line => line is ['+' or '-', ..]);
 
+    // Takes each line from the masked texts, because the name that marks a value as secret can be outside the hunk.
+    private static string WithoutSecrets(IEnumerable<string> diff, string[] old, string[] desired)
+    {
+        var result = new StringBuilder();
+        int oldIndex = 0;
+        int desiredIndex = 0;
+        foreach (string line in diff)
+        {
+            switch (line[0])
+            {
+                case '@':
+                    GroupCollection start = HunkStart().Match(line).Groups;
+                    oldIndex = int.Parse(start["old"].ValueSpan, CultureInfo.InvariantCulture) - 1;
+                    desiredIndex = int.Parse(start["desired"].ValueSpan, CultureInfo.InvariantCulture) - 1;
+                    result.Append(Header(line));
+                    break;
+                case '-':
+                    result.Append('-').Append(old[oldIndex++]);
+                    break;
+                case '+':
+                    result.Append('+').Append(desired[desiredIndex++]);
+                    break;
+                default:
+                    result.Append(' ').Append(old[oldIndex++]);
+                    desiredIndex++;
+                    break;
+            }
+
+            result.Append('\n');
+        }
+
+        return result.ToString();
+    }
+
     // For an empty text, DiffPlex writes line 1 in the hunk header, but diff(1) and patch(1) use line 0.
     private static string Header(string line)
         => line.Replace("-1,0 ", "-0,0 ", StringComparison.Ordinal).Replace("+1,0 ", "+0,0 ", StringComparison.Ordinal);
 
-    // Removes the final line ending, which DiffPlex would show as an extra line.
+    // Removes the final line ending, which DiffPlex would show as an extra line. DiffPlex also ends a line at a single carriage return.
     private static string Normalize(string text)
     {
-        text = text.Replace("\r\n", "\n", StringComparison.Ordinal);
+        text = text.ReplaceLineEndings("\n");
         return text.EndsWith('\n') ? text[..^1] : text;
     }
 
-    // A kubeadm configuration may contain join tokens and keys. A drop-in may contain a proxy password, a secret variable or an HTTP
-    // header. initialClusterToken is not a secret, so it stays visible.
-    private static string WithoutSecret(string line) => Assigned().Replace(Secret().Replace(line, "$1(hidden)"), "(hidden)");
-
-    [GeneratedRegex(
-        """^([\s-]*["']?(?!initialClusterToken)[A-Za-z]*(?:token|certificateKey|password|secret)["']?\s*:\s*)\S.*$""",
-        RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
-    private static partial Regex Secret();
-
-    [GeneratedRegex(
-        @"(?<=://[^\s/@]*:)[^\s/@]+(?=@)|(?<=(?<![-\w])\w*(?:token|pass|secret|key)\w*=|-url-header=|\b(?:bearer|basic)\s).+",
-        RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
-    private static partial Regex Assigned();
+    [GeneratedRegex(@"^@@ -(?<old>[0-9]+)\S* \+(?<desired>[0-9]+)", RegexOptions.CultureInvariant)]
+    private static partial Regex HunkStart();
 }

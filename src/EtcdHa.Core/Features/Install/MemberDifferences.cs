@@ -1,3 +1,4 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -94,9 +95,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
     {
         foreach (ManifestDifference d in ManifestDifference.Between(desired, found).Where(IsDrift))
         {
-            yield return Row(
-                d.Name == ManifestDifference.Image ? EtcdDifferenceKind.Image : EtcdDifferenceKind.ManifestFlag,
-                    d.Name, d.Expected, d.Actual);
+            yield return OfSetting(d.Name == ManifestDifference.Image ? EtcdDifferenceKind.Image : EtcdDifferenceKind.ManifestFlag, d);
         }
 
         if (!found.StartsEtcdDirectly)
@@ -108,6 +107,13 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         {
             yield return Row(EtcdDifferenceKind.Manifest, path, "the topology's manifest", diff);
         }
+    }
+
+    private EtcdDifference OfSetting(EtcdDifferenceKind kind, ManifestDifference difference)
+    {
+        return Row(kind, difference.Name, Redact(difference.Expected), Redact(difference.Actual));
+
+        string? Redact(string? value) => value is null ? null : Redaction.Value(difference.Name, value);
     }
 
     // These are the differences that a plan would list as its reasons for the change.
@@ -167,6 +173,6 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
     // manifest changed.
     private IEnumerable<EtcdDifference> OfProcess() => facts.Etcd.Own is [{ } process, ..]
         ? ManifestDifference.OfFlags(ManifestDifference.CommandOf(_manifest)!, process.Arguments).Where(IsDrift)
-            .Select(d => Row(EtcdDifferenceKind.Process, d.Name, d.Expected, d.Actual))
+            .Select(d => OfSetting(EtcdDifferenceKind.Process, d))
         : [Row(EtcdDifferenceKind.Process, "etcd", Running, "not running")];
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.Install;
@@ -104,8 +105,8 @@ internal static class PlanText
             $"image: {EtcdImage.For(plan.Topology)}",
             $"data: {plan.Topology.DataDirectory}",
             $"staging folder: {plan.StagingPath}",
-            .. plan.Topology.ExtraArgs.Select(a => $"argument: {a}"),
-            .. plan.Topology.Members.SelectMany(m => m.ExtraArgs.Select(a => $"argument of {m}: {a}")),
+            .. plan.Topology.ExtraArgs.Select(a => $"argument: {Redaction.Setting(a)}"),
+            .. plan.Topology.Members.SelectMany(m => m.ExtraArgs.Select(a => $"argument of {m}: {Redaction.Setting(a)}")),
             .. plan.Topology.CaKeyHost is { } caKeyHost ? [$"CA key host: {caKeyHost}"] : Array.Empty<string>(),
             .. Changed("kubelet ", plan.Topology.Kubelet),
             .. plan.Topology.Members.SelectMany(m => Changed($"kubelet of {m}, ", m.Kubelet)),

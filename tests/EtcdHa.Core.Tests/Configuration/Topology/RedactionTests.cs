@@ -27,6 +27,7 @@ public sealed class RedactionTests
     [InlineData("""put:<key:"/registry/secrets/a" value_size:12 >""")]
     [InlineData("""invalid pod: metadata.name: Invalid value: "a_b": must be lowercase""")]
     [InlineData("failed to fetch oauth token: unexpected status: 401")]
+    [InlineData("journalctl -u kubelet --since 10:00 with --discovery-proxy=proxy:3128")]
     [InlineData("open /etc/secrets/token: permission denied")]
     [InlineData("--initial-cluster-token=prod --initial-cluster=a=https://[fd00::6]:2380 --token-file=/a")]
     [InlineData("GET https://registry.example/v2/etcd@sha256:abc for CN=etcd")]
@@ -39,6 +40,9 @@ public sealed class RedactionTests
     [InlineData("Environment=\\\n  site=S3 \\\n  other=S3")]
     [InlineData("ExecStartPost=/usr/bin/etcdctl --user root:S3 endpoint health")]
     [InlineData("    - etcdctl --user=root:S3 get a")]
+    [InlineData("ExecStartPost=/usr/bin/curl -u admin:S3 https://monitor")]
+    [InlineData("    - --discovery-proxy=admin:S3@proxy:3128")]
+    [InlineData("ExecStart=/usr/bin/env https_proxy=admin:S3@proxy:3128 /usr/bin/etcd")]
     [InlineData("ExecStartPre=/usr/bin/login password = S3")]
     public void A_secret_in_an_annotation_a_login_or_an_unusual_assignment_is_removed_from_a_file(string text)
         => Assert.DoesNotContain("S3", Redaction.File(text), StringComparison.Ordinal);

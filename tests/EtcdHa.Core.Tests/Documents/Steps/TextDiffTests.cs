@@ -39,6 +39,16 @@ public sealed class TextDiffTests
     [InlineData("Environment=\"REGISTRY_TOKEN=sesame\" A=b", "-Environment=\"REGISTRY_TOKEN=(hidden)")]
     [InlineData("Environment=\"X_PASSWORD=two words\"", "-Environment=\"X_PASSWORD=(hidden)")]
     [InlineData("Environment=aws_secret_access_key=\"abc\"", "-Environment=aws_secret_access_key=(hidden)")]
+    [InlineData("    - --discovery-password=sesame", "-    - --discovery-password=(hidden)")]
+    [InlineData("    - \"--discovery-user=root:sesame\"", "-    - \"--discovery-user=(hidden)")]
+    [InlineData("      discovery-password: sesame", "-      discovery-password: (hidden)")]
+    [InlineData("    - name: discovery-password\n      value: sesame", "-      value: (hidden)")]
+    [InlineData("    - name: ETCD_DISCOVERY_PASSWORD\n      value: sesame", "-      value: (hidden)")]
+    [InlineData("    - name: token\n    - name: snapshot-count\n      value: 5", "-      value: 5")]
+    [InlineData("- token: abc\n  ttl: 24h", "-  ttl: 24h")]
+    [InlineData("image: registry:5000/etcd:3.5@sha256:abc", "-image: registry:5000/etcd:3.5@sha256:abc")]
+    [InlineData("- name: ETCD_INITIAL_CLUSTER_TOKEN\n  value: prod", "-  value: prod")]
+    [InlineData("initialClusterToken: prod", "-initialClusterToken: prod")]
     [InlineData("  - Bearer sesame", "-  - Bearer (hidden)")]
     [InlineData("    - --initial-cluster-token=etcd-1", "-    - --initial-cluster-token=etcd-1")]
     [InlineData("    - --key-file=/etc/x.key", "-    - --key-file=/etc/x.key")]
@@ -47,6 +57,23 @@ public sealed class TextDiffTests
         "-ExecStart=/usr/bin/kubelet --manifest-url-header=(hidden)")]
     public void Values_that_look_like_secrets_are_hidden(string line, string shown)
         => Assert.Contains(shown + "\n", TextDiff.Unified(line + "\n", "other\n"), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("- name: A_PASSWORD\n  value: sesame\n- name: GOGC\n  value: 50\n")]
+    [InlineData("- name: A_PASSWORD\n  value: |\n    open\n\n    sesame\n")]
+    [InlineData("- --discovery-password=open\n  sesame\n")]
+    [InlineData("- --discovery-password\n- sesame\n")]
+    [InlineData("- {name: A_PASSWORD, value: sesame}\n")]
+    [InlineData("- --discovery-proxy=admin:sesame@proxy:3128\n")]
+    [InlineData("- name: HTTPS_PROXY\n  value: http://admin:open/sesame@proxy\n")]
+    [InlineData("- name: HTTPS_PROXY\n  value: http://sesame@proxy\n")]
+    public void A_secret_is_hidden_in_the_context_of_another_change(string text)
+    {
+        string diff = TextDiff.Unified(text, text + "- name: B\n  value: visible\n");
+
+        Assert.DoesNotContain("sesame", diff, StringComparison.Ordinal);
+        Assert.EndsWith("+- name: B\n+  value: visible\n", diff, StringComparison.Ordinal);
+    }
 
     // Applying the diff as patch(1) does verifies its line numbers.
     [Fact]

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
@@ -67,6 +68,26 @@ public sealed class ClusterComparerTests
 
         cluster.Host.Write(MemberSteps.ManifestPath, "not a pod\n", "600");
         Wording.Approve((await CompareAsync(cluster))[0]);
+    }
+
+    [Fact]
+    public async Task A_password_in_a_flag_or_a_variable_appears_in_no_difference_and_no_plan()
+    {
+        await using TestCluster cluster = await BuiltAsync();
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath);
+        string edited = manifest.Replace("    - --name=", "    - --discovery-password=sesame\n    - --name=", StringComparison.Ordinal)
+            .Replace("    image:", "    env:\n    - name: PROXY_PASSWORD\n      value: sesame\n    image:", StringComparison.Ordinal);
+        cluster.Host.Write(MemberSteps.ManifestPath, edited, "600");
+
+        string[] texts =
+        [
+            string.Concat(await CompareAsync(cluster)),
+            string.Concat((await cluster.PlanAsync()).Steps.Select(step => step.Diff)),
+            ManifestDrift.Of(EtcdPod.Parse(edited)!, EtcdPod.Parse(manifest)!),
+        ];
+
+        Assert.All(texts, text => Wording.Mentions(text, "--discovery-password", "PROXY_PASSWORD"));
+        Assert.All(texts, text => Assert.DoesNotContain("sesame", text, StringComparison.Ordinal));
     }
 
     [Fact]

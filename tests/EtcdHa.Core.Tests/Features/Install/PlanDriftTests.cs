@@ -81,5 +81,17 @@ public sealed class PlanDriftTests
             text => Assert.Contains(text, shown, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void The_text_of_a_plan_shows_no_password_of_the_topology()
+    {
+        EtcdTopology topology = Now.Topology with
+        {
+            ExtraArgs = [new("discovery-password=sesame")],
+            Members = [new("infra0", "10.0.0.6") { ExtraArgs = [new("discovery-proxy=admin:sesame@proxy:3128")] }],
+        };
+
+        Assert.DoesNotContain("sesame", PlanText.Of(Now with { Topology = topology }), StringComparison.Ordinal);
+    }
+
     private static EtcdPlan With(Func<EtcdPlanStep, EtcdPlanStep> edit) => Now with { Steps = [edit(Now.Steps[0])] };
 }

@@ -32,13 +32,11 @@ internal static class ClusterSection
                 ("Certificates", Text(
                     $"{topology.KeyAlgorithm.KubeadmName()}; leaf certificates are valid for {leaves}, and the CA is valid for {ca}")),
                 ("Startup timeout", Text(ReportText.Duration(topology.HealthCheckTimeout.TotalSeconds))),
-                ("Extra arguments", Several(topology, topology.ExtraArgs, member => member.ExtraArgs, Argument)),
+                ("Extra arguments", Several(topology, topology.ExtraArgs, member => member.ExtraArgs, Redaction.Setting)),
 
                 // The values of environment variables can be secret.
                 ("Extra environment", Several(topology, topology.ExtraEnvs, member => member.ExtraEnvs, variable => variable.Name))));
     }
-
-    private static string Argument(EtcdNameValue argument) => $"{argument.Name}={Redaction.Value(argument.Name, argument.Value)}";
 
     private static Markup Several<T>(
         EtcdTopology topology, IEnumerable<T> shared, Func<EtcdMember, IEnumerable<T>> own, Func<T, string> show)
