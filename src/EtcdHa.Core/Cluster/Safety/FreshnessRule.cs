@@ -115,7 +115,7 @@ internal static class FreshnessRule
         {
             if (!host.Certificates.TryGetValue(name, out PlacedCertificate? placed)
                 || !facts.Staged.Leaves.TryGetValue((host.Member.Name, name), out PlacedCertificate? staged)
-                || !placed.Supersedes(staged, host.Ca!, facts.Topology.CertificateValidity, facts.Now))
+                || !placed.Supersedes(staged, host.Ca!, facts.Topology, facts.Now))
             {
                 return false;
             }

@@ -66,7 +66,7 @@ internal static class ClientFilesCopier
         var staged = new PlacedCertificate(Encoding.UTF8.GetString(client.Files[1].Content.Span), client.WrittenAt);
         var stagedCa = new PlacedCertificate(Encoding.UTF8.GetString(client.Files[0].Content.Span), client.WrittenAt);
         if (found.TryGetValue(Name, out PlacedCertificate? placed) && !client.Known.Contains(placed.Document?.Sha256)
-            && placed.Supersedes(staged, stagedCa, topology.CertificateValidity, DateTimeOffset.UtcNow))
+            && placed.Supersedes(staged, stagedCa, topology, DateTimeOffset.UtcNow))
         {
             string refresh = CommandText.Refresh(topology, client.StagingPath);
             throw new EtcdClusterException(EtcdError.LocalStateStale, $"{session.HostName} has a newer {Name} certificate", refresh)

@@ -67,8 +67,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
 
     /// <summary>Whether this certificate from a host is valid and newer than the staged one.</summary>
     /// <param name="ca">The host's CA file.</param>
-    /// <param name="validity">The configured validity period of the staged certificate.</param>
-    public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, TimeSpan validity, DateTimeOffset now)
+    public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, EtcdTopology topology, DateTimeOffset now)
     {
         if (Document is not { } own || staged.Document is not { } other)
         {
@@ -87,11 +86,18 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // notBefore does not say when the staged certificate was issued, because kubeadm copies it from the CA. Use the earlier of two
-        // estimates: the file's time is too late if the folder was copied, and notAfter minus the validity is too late if the validity was
-        // shortened since.
-        DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
-        return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
+        bool hasStartOfCa = KubeadmCertificateRules.Of(topology).LeafBackdating is null
+            && ca.Documents.Any(issuer => issuer?.NotBefore == other.NotBefore);
+        if (own.NotBefore != other.NotBefore && !hasStartOfCa)
+        {
+            return own.NotBefore > other.NotBefore;
+        }
+
+        // notBefore does not say when the staged certificate was issued, because kubeadm before 1.31 copies it from the CA. Use the earlier
+        // of two estimates: the file's time is too late if the folder was copied, and notAfter minus the validity is too late if the
+        // validity was shortened since.
+        DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - topology.CertificateValidity }.Min();
+        return own.NotBefore >= other.NotBefore && WrittenAt > issued;
 
         static bool IsRejected(PlacedCertificate file) => GoCertificateRules.Problems(file.Documents, isCaFile: false).Count > 0;
     }
