@@ -75,8 +75,8 @@ internal sealed partial class EtcdConnection : IDisposable
     /// only after the handshake appears complete to the client. If the client has already sent a request, the connection is often reset and
     /// the refusal is lost. This method therefore opens a second connection, sends no request, and only reads.
     /// </summary>
-    /// <returns>The reason for the refusal; null if the server did not refuse the client.</returns>
-    public static async Task<string?> FindRefusalAsync(
+    /// <returns>The failure of that connection; null if it succeeded or timed out.</returns>
+    public static async Task<EtcdConnectionException?> FindRefusalAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
     {
         try
@@ -86,7 +86,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
         catch (EtcdConnectionException error)
         {
-            return error.InnerException is OperationCanceledException ? null : error.Message;
+            return error.InnerException is OperationCanceledException ? null : error;
         }
         catch (OperationCanceledException)
         {

@@ -62,8 +62,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             string error = outcome.Error;
             if (outcome.ConnectionBroke && await RefusalAsync(endpoint, credentials, limit.Token) is { } cause)
             {
-                error = cause;
-                row = row with { IsClientRefused = await IsRefusedAsync(endpoint, credentials, limit.Token) };
+                error = cause.Message;
+                row = row with { IsClientRefused = cause.IsClientRefused };
             }
             else if (outcome.TimedOut && status is { Leader: 0 })
             {
@@ -189,8 +189,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
         catch (RpcException error)
         {
-            string? refusal = IsTransport(error) ? await RefusalAsync(endpoint, credentials, limit.Token) : null;
-            reason = refusal ?? Text(error);
+            EtcdConnectionException? refusal = IsTransport(error) ? await RefusalAsync(endpoint, credentials, limit.Token) : null;
+            reason = refusal?.Message ?? Text(error);
             cause = error;
         }
 
@@ -308,23 +308,12 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
     }
 
-    private async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
+    private async Task<EtcdConnectionException?> RefusalAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
     {
         using CancellationTokenSource deadline = Deadline(RefusalTimeout, CancellationToken.None);
         using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, limit);
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, attemptLimit.Token);
-    }
-
-    private static async Task<bool> IsRefusedAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
-    {
-        try
-        {
-            return !await EtcdConnection.IsAcceptedAsync(endpoint, credentials, limit);
-        }
-        catch (EtcdConnectionException)
-        {
-            return false;
-        }
     }
 
     // Only connection errors have a DebugException; errors that etcd returns have none.
