@@ -5,7 +5,6 @@ using EtcdHa.Core.Transport.Shell;
 using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.EdEC;
 using Org.BouncyCastle.Asn1.Pkcs;
-using Org.BouncyCastle.Asn1.Sec;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.Asn1.X9;
 using Org.BouncyCastle.Crypto;
@@ -26,12 +25,6 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// </remarks>
 internal static class CertificateFault
 {
-    // Go's limit, maxChainSignatureChecks.
-    private const int MaxSignatureChecks = 100;
-
-    private static readonly DerObjectIdentifier[] Curves =
-        [SecObjectIdentifiers.SecP224r1, SecObjectIdentifiers.SecP256r1, SecObjectIdentifiers.SecP384r1, SecObjectIdentifiers.SecP521r1];
-
     /// <summary>Returns the first problem of a server certificate, or null if the certificate is valid.</summary>
     /// <param name="chain">The certificate, followed by intermediate CAs in any order.</param>
     public static string? OfServer(
@@ -109,8 +102,8 @@ internal static class CertificateFault
 
         // Go compares the encoded names. RFC 5280 would ignore the case and the string type.
         bool HasSigned(X509Certificate ca, X509Certificate certificate)
-            => certificate.IssuerDN.ToAsn1Object().Equals(ca.SubjectDN.ToAsn1Object()) && ++checks <= MaxSignatureChecks
-                && IsSignatureValid(certificate, ca);
+            => certificate.IssuerDN.ToAsn1Object().Equals(ca.SubjectDN.ToAsn1Object())
+                && ++checks <= GoCertificateRules.MaxSignatureChecks && IsSignatureValid(certificate, ca);
     }
 
     // These are Go's limits. A server could otherwise choose a key that makes a signature check take minutes, which no timeout can end.
@@ -120,8 +113,8 @@ internal static class CertificateFault
         DerObjectIdentifier type = key.Algorithm.Algorithm;
         if (!type.Equals(PkcsObjectIdentifiers.RsaEncryption))
         {
-            return type.Equals(EdECObjectIdentifiers.id_Ed25519)
-                || (type.Equals(X9ObjectIdentifiers.IdECPublicKey) && Curves.Any(curve => curve.Equals(key.Algorithm.Parameters)));
+            bool hasKnownCurve = key.Algorithm.Parameters is DerObjectIdentifier curve && GoCertificateRules.Curves.Contains(curve.Id);
+            return type.Equals(EdECObjectIdentifiers.id_Ed25519) || (type.Equals(X9ObjectIdentifiers.IdECPublicKey) && hasKnownCurve);
         }
 
         try

@@ -6,9 +6,6 @@ namespace EtcdHa.Core.Documents.Pki;
 /// </summary>
 internal static class CertificateChain
 {
-    // Go's limit, maxChainSignatureChecks.
-    private const int MaxSignatureChecks = 100;
-
     /// <summary>Finds the trusted CA that the first certificate of a file leads to.</summary>
     /// <param name="file">All certificates in the file, with null for a damaged one.</param>
     /// <param name="trusted">All certificates in the CA file, with null for a damaged one.</param>
@@ -36,7 +33,7 @@ internal static class CertificateChain
             foreach (CertificateDocument issuer in intermediates)
             {
                 checks++;
-                if (checks > MaxSignatureChecks || current.WhyNotSignedBy(issuer) is not null)
+                if (checks > GoCertificateRules.MaxSignatureChecks || current.WhyNotSignedBy(issuer) is not null)
                 {
                     continue;
                 }

@@ -14,7 +14,13 @@ internal static partial class GoCertificateRules
     public const int MinRsaBits = 1024;
     public const int MaxPresentedRsaBits = 8192;
 
+    // maxChainSignatureChecks in crypto/x509.
+    public const int MaxSignatureChecks = 100;
+
     private const string RsaKey = "1.2.840.113549.1.1.1";
+
+    /// <summary>The OIDs of P-224, P-256, P-384 and P-521 (namedCurveFromOID in crypto/x509).</summary>
+    public static IReadOnlyList<string> Curves { get; } = ["1.3.132.0.33", KeyAlgorithms.NistP256, KeyAlgorithms.NistP384, "1.3.132.0.35"];
 
     /// <summary>Returns the problems of all certificates in a file; empty if there are none.</summary>
     /// <param name="file">The certificates, with null for a damaged one.</param>

@@ -13,9 +13,6 @@ internal static class KeyAlgorithms
     public const string NistP384 = "1.3.132.0.34";
     public const string EcPublicKey = "1.2.840.10045.2.1";
 
-    // P-224, P-256, P-384 and P-521 (namedCurveFromOID in Go's crypto/x509).
-    private static readonly string[] CurvesOfGo = ["1.3.132.0.33", NistP256, NistP384, "1.3.132.0.35"];
-
     /// <summary>The algorithm is null if kubeadm does not generate keys of this type. The name is always set.</summary>
     public static (EtcdKeyAlgorithm? Algorithm, string Name) Of(AsymmetricAlgorithm key)
     {
@@ -51,7 +48,7 @@ internal static class KeyAlgorithms
         }
 
         string curve = parameters.ReadObjectIdentifier();
-        return CurvesOfGo.Contains(curve) ? null : Oid.FromOidValue(curve, OidGroup.All).FriendlyName ?? curve;
+        return GoCertificateRules.Curves.Contains(curve) ? null : Oid.FromOidValue(curve, OidGroup.All).FriendlyName ?? curve;
     }
 
     private static string? CurveOf(ECDsa key)
