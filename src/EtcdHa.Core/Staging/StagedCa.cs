@@ -32,7 +32,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     {
         cancellationToken.ThrowIfCancellationRequested();
         rules ??= KubeadmCertificateRules.Of(topology);
-        if (FindPair(now, isInUse: topology.ClusterId is not null) is { } existing)
+        if (FindPair(now, IsInUse(topology)) is { } existing)
         {
             _files.Protect(_keyPath);
             return Describe(existing, EtcdChange.Unchanged) with { Topology = topology };
@@ -135,9 +135,10 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     internal Pair ReadPair(DateTimeOffset now) => FindPair(now, isInUse: true) ?? throw NotFound();
 
     /// <summary>Reads the CA of a cluster that may not be installed yet. The rules for such a cluster are stricter.</summary>
-    internal Pair ReadPair(EtcdTopology topology, DateTimeOffset now)
-        => FindPair(now, isInUse: topology.ClusterId is not null || new StagedRotation(folder).CurrentPhase is not null)
-            ?? throw NotFound();
+    internal Pair ReadPair(EtcdTopology topology, DateTimeOffset now) => FindPair(now, IsInUse(topology)) ?? throw NotFound();
+
+    /// <summary>Whether a cluster already has the CA. See <see cref="CertificateChecks.CheckCa"/>.</summary>
+    internal bool IsInUse(EtcdTopology topology) => topology.ClusterId is not null || new StagedRotation(folder).CurrentPhase is not null;
 
     private EtcdCertificateException NotFound() => new(EtcdError.CaNotFound, _certificatePath);
 

@@ -61,8 +61,7 @@ internal static class StagedMember
         bool isRotating = new StagedRotation(folder).CurrentPhase is not null;
         string[] findings =
         [
-            .. CertificateChecks.CheckCa(ca, null, now, isInUse: isRotating || topology.ClusterId is not null)
-                .Select(f => $"{files[0].RelativePath}: {f.Text}"),
+            .. CertificateChecks.CheckCa(ca, null, now, folder.Ca.IsInUse(topology)).Select(f => $"{files[0].RelativePath}: {f.Text}"),
             .. CertificateChecks.CheckLeaf(certificate, key, ca, profile, expected: null, now, isInUse: isRotating)
                 .Select(text => $"{files[1].RelativePath}: {text}"),
         ];
