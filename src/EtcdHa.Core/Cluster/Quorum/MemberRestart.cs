@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
@@ -22,6 +23,7 @@ internal static class MemberRestart
         QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken,
         bool defragment = false)
     {
+        long start = Stopwatch.GetTimestamp();
         HostEtcd before = await quorumGuard.ObserveHostAsync(member, cancellationToken);
         if (before.Manifest is null)
         {
@@ -54,7 +56,7 @@ internal static class MemberRestart
             HostName = session.HostName,
             Status = EtcdChange.Restarted,
             Steps = [change.ToResult()],
-            Duration = session.Elapsed,
+            Duration = Stopwatch.GetElapsedTime(start),
             ProcessId = after.Id,
         };
     }
