@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -183,7 +182,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         }
         else if (_files.Count > 0)
         {
-            var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, null, null));
+            SshTargetResolver targets = SshParameters.Targets(Credential, null, null);
             EtcdTopology topology = TopologyStore.Resolve(Topology, _staging);
             await using var cluster = new ClusterWork(
                 topology, topology.Members, _staging, ThrottleLimit, "Querying members", pipeline, SshParameters.Connector(pipeline, null),

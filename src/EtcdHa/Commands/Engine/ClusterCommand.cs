@@ -4,7 +4,6 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
-using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 
@@ -67,7 +66,7 @@ public abstract class ClusterCommand : MemberCommand
     private protected bool IsDryRun { get; private set; }
 
     private protected SshTargetResolver Targets
-        => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
+        => _targets ??= SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
 
     private SshConnectionLease Connections => _connections ?? throw new InvalidOperationException("The cmdlet has not begun.");
 

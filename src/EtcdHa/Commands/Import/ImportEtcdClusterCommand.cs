@@ -7,7 +7,6 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Import;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
@@ -203,7 +202,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     {
         if (_clusters.Count > 0)
         {
-            var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
+            SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
             await new Fleet(pipeline, Activity, Options, Connections, targets).RunAsync(
                 _clusters, (cluster, own, connector, token) => ImportAsync(cluster, own, connector, targets, token), cancellationToken);
         }

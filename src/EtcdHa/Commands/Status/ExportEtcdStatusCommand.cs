@@ -3,7 +3,6 @@ using EtcdHa.Async;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
@@ -174,7 +173,7 @@ public sealed class ExportEtcdStatusCommand : AsyncCmdlet
     {
         EtcdTopology topology = _clusters[0].Topology;
         var bundle = new SupportBundle(_clusters[0]);
-        var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
+        SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
         ISshConnector connector = _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
         await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, topology));
         await Task.WhenAll(topology.Members.Select(member => bundle.AddHostAsync(hosts, member, cancellationToken)));

@@ -8,7 +8,6 @@ using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
@@ -208,7 +207,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
         ISshConnector connector = Connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
-        var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
+        SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
         var direct = new HealthProbe(new EtcdHealthClient(), null, targets);
         var tunneled = new HealthProbe(new EtcdHealthClient(), connector, targets, FromOf(members[0].Topology));
         Dictionary<string, EtcdClientCredentials> credentials = [];

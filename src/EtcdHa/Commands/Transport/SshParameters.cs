@@ -1,5 +1,6 @@
 using System.Security;
 using EtcdHa.Async;
+using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
 using EtcdHa.Core.Transport.Ssh.SshNet;
@@ -49,8 +50,8 @@ internal static class SshParameters
     public static EtcdSshTarget[]? JumpHosts(EtcdSshTarget[]? hosts) =>
         hosts is [{ } only] && only.ToString().Equals("none", StringComparison.OrdinalIgnoreCase) ? [] : hosts;
 
-    public static SshSecrets Secrets(PSCredential? credential, SecureString? sudoPassword, SecureString? keyPassphrase) =>
-        new(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase);
+    public static SshTargetResolver Targets(PSCredential? credential, SecureString? sudoPassword, SecureString? keyPassphrase) =>
+        new(SshEnvironment.Current(), new SshSecrets(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase));
 
     public static ISshConnector Connector(IPipeline pipeline, ISshConnector? hops)
     {
