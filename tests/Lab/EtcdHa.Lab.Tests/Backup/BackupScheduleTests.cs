@@ -68,7 +68,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
             EtcdBackupSchedule failing = Schedule("Get");
             Assert.Equal(EtcdBackupScheduleState.Failing, failing.State);
-            Assert.Matches($"^{leader.Name}: [^;]* /usr/local/bin/etcdctl$", failing.Reason);
+            Assert.Matches($"^{leader.Name}: etcdctl [^;]* /usr/local/bin [^;]*$", failing.Reason);
             EtcdClusterStatus status = Run<EtcdClusterStatus>("$topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh").Single();
             Assert.Equal((EtcdClusterState.Degraded, Assert.Single(status.Problems)), (status.State, status.Reason));
             Assert.EndsWith($"{EtcdBackupScheduleState.Failing}: {failing.Reason}", status.Reason, StringComparison.Ordinal);
