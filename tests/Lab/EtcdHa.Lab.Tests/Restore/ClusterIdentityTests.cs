@@ -117,7 +117,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[3].Root("systemctl stop kubelet; pkill -x etcd; while pgrep -x etcd; do sleep 0.1; done");
         MemberData.StartEmpty(hosts[1], hosts[2]);
 
-        hosts[3].Root(Status(folder, "").NextSteps[0].Description.Split('\'')[1]);
+        hosts[3].Root(string.Join(" && ", ShellAdvice.CommandsIn(Status(folder, "").NextSteps[0].Description)));
         string advice = Status(folder, "").NextSteps[0].Command;
         colleague.Succeed(Status(colleague, "").NextSteps[0].Command);
         folder.Succeed(advice);

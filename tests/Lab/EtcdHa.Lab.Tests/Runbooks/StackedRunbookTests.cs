@@ -132,21 +132,18 @@ public sealed class StackedRunbookTests : IDisposable
         return Faults.WithoutRoute(node);
     }
 
-    private static string[] ShellCommands(string text)
-        => [.. text.Split('\n').Select(line => line.Trim()).Where(line => line.StartsWith("sudo ", StringComparison.Ordinal))];
-
     private RunbookRun Open(string name) => new(name, _workstation);
 
     private void Succeed(string script) => _workstation.Session.Run(script, TimeSpan.FromMinutes(8)).RequireNoErrors();
 
-    private string AdvisedCommand(string part) => ShellCommands(string.Join('\n', _workstation.Session.HostLines))
+    private string AdvisedCommand(string part) => ShellAdvice.CommandsIn(string.Join('\n', _workstation.Session.HostLines))
         .Last(command => command.Contains(part, StringComparison.Ordinal));
 
     private string[] CommandsInRefusalOf(string script)
     {
         System.Management.Automation.ErrorRecord error = _workstation.Session.Run(script).Errors[0];
         Assert.StartsWith("ManagedByOtherTool,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
-        return ShellCommands(error.ErrorDetails.RecommendedAction);
+        return ShellAdvice.CommandsIn(error.ErrorDetails.RecommendedAction);
     }
 
     private void Build()

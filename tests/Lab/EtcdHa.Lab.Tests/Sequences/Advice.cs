@@ -58,11 +58,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
     {
         get
         {
-            string[] lines =
-            [
-                .. Evidence.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.StartsWith("sudo ", StringComparison.Ordinal))
-                    .Select(line => line == CreateManifest ? ReturnManifest : line),
-            ];
+            string[] lines = [.. ShellAdvice.CommandsIn(Evidence).Select(line => line == CreateManifest ? ReturnManifest : line)];
             bool needsKubernetes = lines.Any(
                 line => line.Contains("kubeadm ", StringComparison.Ordinal) || line.Contains("kubectl ", StringComparison.Ordinal));
             return needsKubernetes || Targets.Count == 0 ? [] : lines;
