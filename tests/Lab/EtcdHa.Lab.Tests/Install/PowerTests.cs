@@ -42,6 +42,9 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
         host.Root(
             "rm -rf /etc/kubernetes/pki/* /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/kubelet-etcd.yaml "
             + "/home/ubuntu/kubeadmcfg.yaml; sync");
+
+        // If etcd exited between the command's two inspections, the command would refuse the changed plan.
+        host.Root("timeout 60 sh -c 'while pgrep -x etcd; do sleep 0.1; done'");
         try
         {
             Run<EtcdKubeletService>("$topology | Install-EtcdKubeletService -Member infra1");
