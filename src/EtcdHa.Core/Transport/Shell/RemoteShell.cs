@@ -38,6 +38,11 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     /// <exception cref="EtcdHostException"><c>RemoteShellUnavailable</c>, <c>RemoteToolNotFound</c>, <c>RemoteScriptKilled</c>.</exception>
     public async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
+        if (script.AsRoot && _sudo.Rejection is { } rejection)
+        {
+            throw rejection;
+        }
+
         string marker = _markerSource();
         bool takesTurn = script is { AsRoot: true, Stream: null } && SharesShells;
         RootShell? idle = takesTurn && _idle.TryPop(out RootShell? last) ? last : null;
@@ -192,6 +197,11 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         if (script.AsRoot && SudoRefusal.Recognize(result.ErrorOutput.Span, host, marker) is { } refusal)
         {
             _sudo.IsVerified = false;
+            if (refusal.Id == EtcdError.SudoPasswordIncorrect)
+            {
+                _sudo.Rejection = refusal;
+            }
+
             return refusal;
         }
 

@@ -26,6 +26,9 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
         set => _isVerified = value;
     }
 
+    /// <summary>The error with which sudo rejected the password; null if it has not. More attempts could lock the account.</summary>
+    internal EtcdSudoException? Rejection { get; set; }
+
     /// <summary>Validates the sudo settings before any connection is opened.</summary>
     /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>: the mode is Password, but no password was given;
     /// <c>SudoPasswordInvalid</c>: the password is empty, exceeds 1022 bytes, or contains a line break or NUL, so sudo cannot read it as

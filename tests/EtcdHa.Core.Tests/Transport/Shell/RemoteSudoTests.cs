@@ -92,6 +92,22 @@ public sealed class RemoteSudoTests
     }
 
     [Integration]
+    [Fact]
+    public async Task Fault06_A_rejected_password_is_not_sent_again_for_the_next_script()
+    {
+        await using LocalShellTransport transport = Host(Sudo, "/usr/bin/dash", "/usr/bin/dash");
+        await File.WriteAllTextAsync(Path.Combine(transport.Home, "password"), "another", TestContext.Current.CancellationToken);
+        RemoteShell shell = Shell(transport);
+        Task RunAsync() => shell.RunAsync(new RemoteScript("try", "true") { AsRoot = true }, TestContext.Current.CancellationToken);
+
+        await Assert.ThrowsAsync<EtcdSudoException>(RunAsync);
+        EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(RunAsync);
+
+        Assert.Equal("SudoPasswordIncorrect", error.ErrorId);
+        Assert.Equal([Password], ReceivedPasswords(transport));
+    }
+
+    [Integration]
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]

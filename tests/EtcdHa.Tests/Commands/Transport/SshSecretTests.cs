@@ -13,12 +13,14 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
 
     private readonly TestSshd _host;
     private readonly string _key;
+    private readonly int _earlierFailures;
 
     public SshSecretTests(Fixture fixture)
     {
         Assert.SkipUnless(Environment.UserName == "root", "the looks run as root on this machine");
         Assert.SkipUnless(TestSshd.Missing is null, TestSshd.Missing ?? "");
         _host = fixture.Host!;
+        _earlierFailures = _host.LogCount("Failed password");
         _key = _host.CreateKey("k" + Guid.NewGuid().ToString("N"), "ed25519", Passphrase);
         File.AppendAllText(_host.PathOf("authorized_keys"), File.ReadAllText(_key + ".pub"));
         Run(Stage);
@@ -76,8 +78,6 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
     [Fact]
     public void Wrong_secrets_are_never_shown_and_the_password_is_tried_once_per_host()
     {
-        int before = _host.LogCount("Failed password");
-
         ScriptResult result = Session.Invoke(Secret("p", "wr0ngphrase") + Secret("w", Password)
             + "$c = [pscredential]::new('root', $w); " + Check + "-KeyPassphrase $p -Credential $c -Member infra0");
 
@@ -87,10 +87,27 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         Assert.Contains("The passphrase for the private key file", message, StringComparison.Ordinal);
 
         // The log of sshd is read asynchronously, and can lag behind its reply.
-        SpinWait.SpinUntil(() => _host.LogCount("Failed password") > before, TimeSpan.FromSeconds(30));
-        Assert.Equal(before + 1, _host.LogCount("Failed password"));
+        SpinWait.SpinUntil(() => FailedPasswords > 0, TimeSpan.FromSeconds(30));
+        Assert.Equal(1, FailedPasswords);
         AssertNoSecret(result, "wr0ngphrase");
     }
+
+    [Theory]
+    [InlineData("Install-EtcdKubeletService -Confirm:$false")]
+    [InlineData("Restart-EtcdMember -Confirm:$false")]
+    [InlineData("Get-EtcdCluster -ThroughSsh")]
+    public void A_command_that_inspects_the_hosts_several_times_tries_a_wrong_password_once_per_host(string command)
+    {
+        ScriptResult result = Session.Invoke(Secret("p", "wr0ngphrase") + Secret("w", Password)
+            + $"$c = [pscredential]::new('root', $w); $topology | {command} -KeyPassphrase $p -Credential $c");
+
+        // The log of sshd is read asynchronously, and can lag behind its reply.
+        SpinWait.SpinUntil(() => FailedPasswords > 3, TimeSpan.FromSeconds(1));
+        SpinWait.SpinUntil(() => FailedPasswords >= 3, TimeSpan.FromSeconds(30));
+        Assert.True(FailedPasswords == 3, $"{FailedPasswords} attempts. {string.Join('\n', result.Errors)}");
+    }
+
+    private int FailedPasswords => _host.LogCount("Failed password") - _earlierFailures;
 
     private static string Secret(string name, string text)
         => $"${name} = [System.Net.NetworkCredential]::new('', '{text}').SecurePassword; ";

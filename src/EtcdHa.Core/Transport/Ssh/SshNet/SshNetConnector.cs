@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
@@ -20,6 +21,7 @@ internal sealed class SshNetConnector : ISshConnector
     private readonly SshJumps _jumps;
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
+    private readonly ConcurrentDictionary<ResolvedSshTarget, EtcdSshException> _rejectedPasswords = new(SshTargetComparer.Instance);
 
     /// <param name="hops">Opens and shares the connections to jump hosts. If null, this instance opens them, and closes each when it is
     /// unused.</param>
@@ -51,10 +53,17 @@ internal sealed class SshNetConnector : ISshConnector
     /// background until its own timeout, but can no longer accept a host key.</para>
     /// <para>The user is prompted for key passphrases only between connection attempts, so the time spent at a prompt cannot cause a
     /// connection timeout.</para>
+    /// <para>After a host has rejected a password, this instance throws that error again without connecting, because more attempts could
+    /// lock the account. Each command creates its own instance.</para>
     /// </remarks>
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (_rejectedPasswords.TryGetValue(target, out EtcdSshException? rejection))
+        {
+            throw rejection;
+        }
+
         KnownHosts knownHosts = KnownHostsStore.Load(target);
         SshLogins logins = new(target, _ring, _log);
         while (true)
@@ -68,6 +77,11 @@ internal sealed class SshNetConnector : ISshConnector
             {
                 // The loop ends, because each retry is caused by a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
+            }
+            catch (EtcdSshException e) when (e.Id == EtcdError.SshAuthenticationFailed && target.Password is not null)
+            {
+                _rejectedPasswords[target] = e;
+                throw;
             }
         }
     }
