@@ -24,9 +24,27 @@ public sealed class HostFaultTests(OwnClusters clusters)
     [InlineData($"rm {Pki}/ca.crt", CertificateInvalid, "Install-EtcdCluster")]
     [InlineData("rm /var/lib/etcd/member/snap/db", MemberDataLost, "Repair-EtcdMember")]
     [InlineData("rm -r /var/lib/etcd/member/wal", MemberDataLost, "Repair-EtcdMember")]
-    [InlineData($"sed -i 's, path: /var/lib/etcd$,&2,' {MemberData.Manifest}", MemberDown, "Install-EtcdCluster")]
     [InlineData("pkill -STOP -x etcd", MemberUnreachable, "Restart-EtcdMember")]
     public void The_first_advised_command_repairs_a_rare_fault(string fault, EtcdFindingId id, string cmdlet) => Repair(fault, id, cmdlet);
+
+    // With initial-cluster-state=existing, etcd writes to the empty directory. Only the operator knows which directory has the data.
+    [LabFact]
+    public void A_member_with_a_wrong_data_volume_recovers_after_the_advised_correction()
+    {
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        using (Host.Inject(
+            $"sed -i 's, path: /var/lib/etcd$,&2,' {MemberData.Manifest}",
+            $"sed -i 's, path: /var/lib/etcd2$, path: /var/lib/etcd,' {MemberData.Manifest}"))
+        {
+            EtcdFinding finding = StatusWith(folder, MemberDataUnavailable).Findings.Single(f => f.Id == MemberDataUnavailable);
+
+            Assert.Equal("wal", Host.Root("ls /var/lib/etcd2/member | grep -x wal"));
+            Assert.Contains("correct the hostPath", Assert.Single(finding.Actions).Description, StringComparison.Ordinal);
+        }
+
+        RequireOk(folder);
+        Host.Root("rm -r /var/lib/etcd2");
+    }
 
     [LabFact]
     public void A_cluster_is_not_Ok_if_two_followers_are_disconnected_or_a_kubelet_would_not_start_at_boot()
