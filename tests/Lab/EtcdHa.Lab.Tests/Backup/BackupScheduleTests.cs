@@ -68,7 +68,9 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
             EtcdBackupSchedule failing = Schedule("Get");
             Assert.Equal(EtcdBackupScheduleState.Failing, failing.State);
-            Assert.Matches($"^{leader.Name}: etcdctl [^;]* /usr/local/bin [^;]*$", failing.Reason);
+            Assert.Equal(
+                $"{leader.Name}: etcdctl is neither in /usr/local/bin beside etcd, nor in /usr/bin or /opt/bin on the host",
+                failing.Reason);
             EtcdClusterStatus status = Run<EtcdClusterStatus>("$topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh").Single();
             Assert.Equal((EtcdClusterState.Degraded, Assert.Single(status.Problems)), (status.State, status.Reason));
             Assert.EndsWith($"{EtcdBackupScheduleState.Failing}: {failing.Reason}", status.Reason, StringComparison.Ordinal);
