@@ -113,7 +113,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
         using IDisposable frozen = Hosts[1].Inject(
             "systemctl kill -s STOP kubelet; kill -STOP $(pidof etcd)", "kill -CONT $(pidof etcd); systemctl kill -s CONT kubelet");
 
-        // If the frozen member was the leader, no member is healthy until the election has ended.
+        // If the frozen member was the leader, no member is healthy until the others have elected a new one.
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Member infra0, infra2 -Wait -Quiet"));
         EtcdMember unknown = Cluster.Topology.Members[2] with { SshTarget = new EtcdSshTarget($"nobody@{Hosts[2].Address}") };
         Session.Set("broken", Cluster.Topology with { Members = [.. Cluster.Topology.Members.Take(2), unknown] });
