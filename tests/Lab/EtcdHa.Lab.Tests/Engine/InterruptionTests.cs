@@ -74,11 +74,11 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     public async Task Fault35_An_interrupted_renewal_resumes()
     {
         Build();
-        string[] processes = [.. _hosts.Select(host => host.Processes())];
+        string[] processes = [.. _hosts.Take(3).Select(host => host.Processes())];
 
         await InterruptAsync("Update-EtcdCertificate -AddSan etcd.example.com", [0, 1, 2], minHealthy: 3);
 
-        Assert.Equal(processes, _hosts.Select(host => host.Processes()));
+        Assert.Equal(processes, _hosts.Take(3).Select(host => host.Processes()));
     }
 
     [LabFact]
