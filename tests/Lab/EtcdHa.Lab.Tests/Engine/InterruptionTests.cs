@@ -15,6 +15,8 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
     private OperatorFolder Folder => _interrupter.Folder;
 
+    private LabHost[] Members => [.. _hosts.Take(3)];
+
     // The host whose etcdctl the test uses. It is the first host, until a migration stops that host's member.
     private LabHost Witness => _hosts.First(host => host.Root($"ls {MemberData.Manifest} 2>/dev/null || :").Length > 0);
 
@@ -28,11 +30,9 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
         Write();
         RequireEndState();
+        Assert.All(Members, host => Assert.Empty(host.Root("find /etc /home -name '.etcdha.*'; cat /run/etcdha/lock 2>/dev/null || true")));
         Assert.All(
-            _hosts.Take(3), host => Assert.Empty(host.Root("find /etc /home -name '.etcdha.*'; cat /run/etcdha/lock 2>/dev/null || true")));
-        Assert.All(
-            _hosts.Take(3),
-            host => Assert.DoesNotContain("PRIVATE KEY", host.Root("cat /var/lib/etcdha/runs/*"), StringComparison.Ordinal));
+            Members, host => Assert.DoesNotContain("PRIVATE KEY", host.Root("cat /var/lib/etcdha/runs/*"), StringComparison.Ordinal));
         Assert.DoesNotContain("PRIVATE KEY", File.ReadAllText(Path.Combine(Folder.Staging, "journal.jsonl")), StringComparison.Ordinal);
     }
 
@@ -44,7 +44,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
 
         await InterruptAsync("Install-EtcdCluster -SkipPreflight", [0, 1, 2], minHealthy: 2);
 
-        Assert.All(_hosts.Take(3), host => Assert.Contains("--max-snapshots=4", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
+        Assert.All(Members, host => Assert.Contains("--max-snapshots=4", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
     }
 
     [LabFact]
@@ -67,18 +67,18 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         await InterruptAsync("Update-EtcdCertificateAuthority", [0, 1, 2], minHealthy: 2);
 
         Assert.NotEqual(oldCa, _hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.crt"));
-        Assert.All(_hosts.Take(3), host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
+        Assert.All(Members, host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
     }
 
     [LabFact]
     public async Task Fault35_An_interrupted_renewal_resumes()
     {
         Build();
-        string[] processes = [.. _hosts.Take(3).Select(host => host.Processes())];
+        string[] processes = [.. Members.Select(host => host.Processes())];
 
         await InterruptAsync("Update-EtcdCertificate -AddSan etcd.example.com", [0, 1, 2], minHealthy: 3);
 
-        Assert.Equal(processes, _hosts.Take(3).Select(host => host.Processes()));
+        Assert.Equal(processes, Members.Select(host => host.Processes()));
     }
 
     [LabFact]
@@ -264,7 +264,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         Build();
         Write();
         Folder.Succeed("T | Backup-EtcdCluster ./backups; Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
-        MemberData.LoseHost([.. _hosts.Take(3)]);
+        MemberData.LoseHost(Members);
         _interrupter.Moments = [0, 2];
         _interrupter.Input = "";
 
@@ -304,7 +304,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         Interrupt("Uninstall-EtcdCluster", () => { });
 
         Assert.All(
-            _hosts.Take(3),
+            Members,
             host => host.Root("if pgrep -x etcd; then exit 1; fi; test ! -e /var/lib/etcd/member && ls -d /var/lib/etcd.*/member"));
     }
 
