@@ -27,7 +27,7 @@ internal static class NewCluster
         yield return new("Install-EtcdCluster, warm, 3 members", took[2], "baseline", took[0])
         {
             Target = 1.9,
-            IfMissed = "The baseline does no planning, preflight checks, locking or verification.",
+            IfMissed = "EtcdHa also runs the preflight checks, and restarts each member once to disable the bootstrap.",
             Label = "New cluster",
         };
         yield return new("Install-EtcdCluster, warm, 3 members", took[2], "kubeadm guide", took[1]) { Target = WithKubeadm(0.6) };
