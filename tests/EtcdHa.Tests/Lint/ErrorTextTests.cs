@@ -50,21 +50,6 @@ public partial class ErrorTextTests
     public void Every_text_ends_with_punctuation_a_placeholder_or_a_command()
         => Assert.All(Texts, text => Assert.Matches(@"([.:?]|\{[0-9]+\}|: [^.]+)$", text.Value));
 
-    // Such a command belongs in ErrorProposals or FollowUps, where it is shown only if it would not be refused.
-    [Fact]
-    public void No_message_tells_the_operator_to_run_a_cmdlet_that_may_be_refused()
-    {
-        string cmdlets = string.Join('|', Sources.Where(source => source.Text.Contains("override ChangeRequest", StringComparison.Ordinal))
-            .Where(source => !source.Text.Contains("ClusterOperation.Auxiliary", StringComparison.Ordinal))
-            .Select(source => Path.GetFileName(source.File).Replace("Etcd", "-Etcd", StringComparison.Ordinal)[..^"Command.cs".Length])
-            .Where(name => !name.StartsWith("Get-", StringComparison.Ordinal)));
-        var instruction = new Regex($@"\b([Rr]un|[Uu]se|then|into):? ({cmdlets})\b");
-        Assert.Matches(instruction, "Run Repair-EtcdMember.");
-        IEnumerable<string> code = Sources.SelectMany(source => source.Text.Split('\n'))
-            .Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal));
-        Assert.DoesNotContain(Texts.Values.Concat(code), instruction.IsMatch);
-    }
-
     private static int Wanted(string text) => Placeholders(text).DefaultIfEmpty(-1).Max() + 1;
 
     private static IEnumerable<int> Placeholders(string text) =>

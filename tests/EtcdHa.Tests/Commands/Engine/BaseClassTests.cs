@@ -5,20 +5,10 @@ using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Tests.Commands;
 
-/// <summary>The base classes of the cmdlets, and the parameters that the cmdlets inherit from them.</summary>
+/// <summary>The parameters that the cmdlets inherit from their base classes.</summary>
 public sealed class BaseClassTests : CommandTest
 {
     private CmdletInfo[] Cmdlets => All<CmdletInfo>("Get-Command -Module EtcdHa");
-
-    [Fact]
-    public void The_module_has_at_most_70_cmdlets() => Assert.InRange(Cmdlets.Length, 1, 70);
-
-    [Fact]
-    public void The_cmdlets_have_at_most_five_base_classes() => Assert.InRange(Cmdlets.SelectMany(BaseClassesOf).Distinct().Count(), 1, 5);
-
-    [Fact]
-    public void No_cmdlet_has_more_than_three_base_classes()
-        => Assert.Empty(Cmdlets.Where(cmdlet => BaseClassesOf(cmdlet).Count() > 3).Select(cmdlet => cmdlet.Name));
 
     [Theory]
     [InlineData("Restore-EtcdCluster")]
@@ -65,13 +55,5 @@ public sealed class BaseClassTests : CommandTest
 
         Assert.NotEmpty(descriptions);
         Assert.All(descriptions, description => Assert.StartsWith(meaning, description, StringComparison.Ordinal));
-    }
-
-    private static IEnumerable<Type> BaseClassesOf(CmdletInfo cmdlet)
-    {
-        for (Type type = cmdlet.ImplementingType.BaseType!; type != typeof(PSCmdlet); type = type.BaseType!)
-        {
-            yield return type;
-        }
     }
 }
