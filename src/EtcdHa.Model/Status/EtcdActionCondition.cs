@@ -38,4 +38,22 @@ public enum EtcdActionCondition
 
     /// <summary>The cluster may be unavailable for a few seconds.</summary>
     OutageIsAcceptable,
+
+    /// <summary>The operator has no newer copy of the data than the one that the action restores.</summary>
+    NoNewerCopyExists,
+
+    /// <summary>The cluster must go on with the data that it serves now.</summary>
+    PresentDataIsWanted,
+
+    /// <summary>The data from before the cluster's break is needed more than the data that it serves now.</summary>
+    EarlierDataIsWanted,
+
+    /// <summary>The interrupted restore should still take place.</summary>
+    RestoreIsWanted,
+
+    /// <summary>The cluster has a member that the topology does not list, and its host is still there.</summary>
+    OtherMemberExists,
+
+    /// <summary>The cluster has no member left that the topology does not list.</summary>
+    NoOtherMemberExists,
 }

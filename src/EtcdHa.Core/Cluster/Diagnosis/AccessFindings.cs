@@ -41,7 +41,7 @@ internal static class AccessFindings
             HostLocked, ClusterDiagnosis.NextSteps(others).Any(step => step.Cmdlet.Length > 0) ? Warning : Info, null,
             $"the hosts are locked by {RunText.Describe(holder)}",
             Proposals.Manual("Wait until that command has finished. The locks of a command that was killed expire within a minute."),
-            Unlock(advice.Facts).If(EtcdActionCondition.ProblemPersists, "If the command is no longer running and its locks remain"));
+            Unlock(advice.Facts).If(EtcdActionCondition.ProblemPersists, "the command is no longer running and its locks remain"));
 
     private static Proposal Unlock(ClusterFacts facts)
     {

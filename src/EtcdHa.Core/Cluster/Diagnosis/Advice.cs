@@ -28,7 +28,7 @@ internal sealed class Advice(ClusterFacts facts)
     /// <summary>Returns the proposals that would not be refused, as actions for the operator.</summary>
     public IReadOnlyList<EtcdAction> Actions(IEnumerable<Proposal> proposals) =>
     [
-        .. Allowed(proposals.Select(AskDuringDataLoss)).DistinctBy(p => p.Description)
+        .. Allowed(proposals.Select(AskDuringDataLoss)).DistinctBy(p => p.Text)
             .Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
     ];
 
@@ -62,17 +62,9 @@ internal sealed class Advice(ClusterFacts facts)
         }
 
         return facts.HostOf(member)?.ClusterId is not null && facts.DataLoss is not null
-            ? proposal.If(EtcdActionCondition.DataIsUnwanted, $"If the data of {member} is not needed")
+            ? Proposals.DiscardingDataOf(proposal, member)
             : proposal;
     }
-
-    private Proposal WithOtherTool(Proposal proposal, ChangeRequest request)
-        => new($"{proposal.Description} {ManagerRule.Instructions(facts, request)}")
-        {
-            Condition = proposal.Condition,
-            Members = proposal.Members,
-            DataLoss = proposal.DataLoss,
-        };
 
     // Returns the proposal if it would not be refused. If it would be refused only because the workstation's files are out of date,
     // returns the command that updates them. If it is another tool's job, returns that tool's commands. Otherwise, returns null.
@@ -84,7 +76,7 @@ internal sealed class Advice(ClusterFacts facts)
             EtcdHaException? danger = SafetyRules.OfOtherTool(facts, other) ?? (other as MembershipRequest)?.OwnRefusal(facts);
             return danger?.Id switch
             {
-                null => WithOtherTool(proposal, other),
+                null => proposal.ByHand(ManagerRule.Instructions(facts, other)),
                 EtcdError.LocalStateStale => Allowed(Commands.Refresh()),
                 _ => null,
             };

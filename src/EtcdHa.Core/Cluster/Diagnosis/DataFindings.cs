@@ -34,7 +34,7 @@ internal static class DataFindings
         ClusterFacts facts = advice.Facts;
         if (facts.DataLoss is { } loss)
         {
-            Proposal accept = advice.Commands.AcceptDataLoss().If(EtcdActionCondition.DataIsUnwanted, "If the lost data is not needed");
+            Proposal accept = advice.Commands.AcceptDataLoss().If(EtcdActionCondition.DataIsUnwanted, "the lost data is not needed");
             yield return advice.Finding(
                 ClusterDataLost, Critical, null, $"the cluster has lost data: {loss.Evidence}", RestoreAdvice.Of(advice).Append(accept));
         }
@@ -49,16 +49,13 @@ internal static class DataFindings
         IReadOnlyList<EtcdDataComparison> rows = advice.Facts.Comparison;
         foreach (EtcdDataComparison row in rows.Where(r => r.State == EtcdDataState.Inconsistent))
         {
-            Proposal repair = advice.Commands.Repair(row.Member!) with
-            {
-                DataLoss = $"data that only {row.Name} has; its data directory is renamed, not deleted",
-            };
+            Proposal repair = advice.Commands.Repair(row.Member!);
 
             // A majority without the UID key may have started empty, and have written more than the member since.
             bool isMajorityKnown = advice.Facts.UidKeys.Any(key => key.Key != row.Member && advice.Facts.History.HasKey(key.Value));
             yield return advice.Finding(
                 DataInconsistent, Critical, row.Name, "the member's data differs from that of the majority",
-                isMajorityKnown ? repair : repair.If(EtcdActionCondition.DataIsUnwanted, "If the other members have the correct data"));
+                isMajorityKnown ? repair.Noting("Its own data is renamed, not deleted.") : Proposals.DiscardingDataOf(repair, row.Member!));
         }
 
         // Without a majority, any member may hold the only good copy. Recommend nothing that discards data.
@@ -70,7 +67,8 @@ internal static class DataFindings
                 $"{Proposals.Names(disputed)} have different data, and no majority is known to be correct",
                 Proposals.Manual("Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member.", disputed),
                 advice.Commands.Restore("", RestoreAdvice.FromMember, new Placeholder("member"), replacesRunning: true)
-                    .After("Find the member with the correct data."));
+                    .After("Restore the cluster from the data of that member.")
+                    .Discarding("data that only the other members have", EtcdActionCondition.DataIsUnwanted, "you know which member is correct"));
         }
     }
 
@@ -80,7 +78,7 @@ internal static class DataFindings
         Proposals commands = advice.Commands;
         string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
         Proposal raiseQuota = commands.Apply($"Raise {EtcdQuota.Flag} in {commands.Settings}, unless you can delete unneeded keys.");
-        Proposal raiseQuotaNext = raiseQuota.If(EtcdActionCondition.ProblemPersists, "If the database stays too large");
+        Proposal raiseQuotaNext = raiseQuota.If(EtcdActionCondition.ProblemPersists, "the database stays too large");
         Proposal listUsage = Proposals.ListUsage(facts.BackupFolder).When(!facts.View.IsCorrupt);
         foreach (string alarm in alarms)
         {
@@ -88,8 +86,7 @@ internal static class DataFindings
                 "Clear the alarm, because all members have the same data.", "Clear-EtcdAlarm", ClusterOperation.Operate);
             Proposal recover = clear.With("Recover", true) with
             {
-                Description = "Compact and defragment the database, and clear the alarm.",
-                DataLoss = "old revisions of the keys; the current values are kept",
+                Description = "Compact old revisions, defragment the database, and clear the alarm. The current values are kept.",
             };
             Proposal recoverLater = recover.After("Resolve the other problems first, so that all members are healthy and reachable.");
             bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);

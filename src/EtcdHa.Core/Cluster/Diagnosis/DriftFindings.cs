@@ -87,7 +87,7 @@ internal static class DriftFindings
     // Only the operator knows whether the topology or the hosts are correct.
     private static Proposal[] Reconcile(Advice advice)
     {
-        Proposal refresh = advice.Commands.Refresh().If(EtcdActionCondition.ChangedElsewhere, "If the hosts were changed on purpose");
+        Proposal refresh = advice.Commands.Refresh().If(EtcdActionCondition.ChangedElsewhere, "the hosts were changed on purpose");
         Proposal install = advice.Commands.InstallManifest(advice.Facts.Topology.Members).When(advice.Facts.IsComplete) with
         {
             Description = "Apply the topology to the hosts.",

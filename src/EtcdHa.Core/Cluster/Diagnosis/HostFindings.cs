@@ -65,7 +65,7 @@ internal static class HostFindings
             BootstrapEnabled, Info, null,
             $"{Proposals.Names(members)} would start an empty cluster after losing their data, because of initial-cluster-state=new",
             facts.Quorum.FaultTolerance > 0 ? disable
-                : disable.With("AllowQuorumLoss", true).If(EtcdActionCondition.OutageIsAcceptable, "If a short outage is acceptable"));
+                : disable.With("AllowQuorumLoss", true).If(EtcdActionCondition.OutageIsAcceptable, "a short outage is acceptable"));
     }
 
     private static IEnumerable<EtcdFinding> OfHost(Advice advice, InspectedHost host)

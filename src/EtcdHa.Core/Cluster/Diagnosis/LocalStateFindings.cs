@@ -21,14 +21,14 @@ internal static class LocalStateFindings
             yield return advice.Finding(
                 LocalStateStale, Warning, null, "the topology may be out of date: its hosts have no etcd data, as after a migration",
                 Proposals.Manual("Run 'Import-EtcdCluster <new host> | Export-EtcdTopology ./etcd.yaml' in a new folder.")
-                    .If(EtcdActionCondition.ChangedElsewhere, "If Move-EtcdCluster has moved the cluster to new hosts"));
+                    .If(EtcdActionCondition.ChangedElsewhere, "Move-EtcdCluster has moved the cluster to new hosts"));
         }
         else if (Unconfirmed(facts) is { } found)
         {
             yield return advice.Finding(
                 LocalStateStale, Warning, null, $"the hosts have the topology's member names, but run the cluster {found.Name}",
                 (advice.Commands.Refresh() with { Helps = true }).With(Proposals.SourceCluster, found.Name)
-                    .If(EtcdActionCondition.ChangedElsewhere, "If this cluster was restored by hand, or its data loss was accepted"));
+                    .If(EtcdActionCondition.ChangedElsewhere, "this cluster was restored by hand, or its data loss was accepted"));
         }
         else if (facts.Staged.Ca is null && facts.Members.Any())
         {

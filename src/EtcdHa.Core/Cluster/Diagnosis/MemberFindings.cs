@@ -91,7 +91,7 @@ internal static class MemberFindings
                 [
                     .. FixStart(facts, member),
                     commands.OnCluster("Finish the installation.", "Install-EtcdCluster", ClusterOperation.Install),
-                    .. Replace(advice, member, new Placeholder("address")).Select(p => p.If(HostIsGone, $"If {member} needs another host")),
+                    .. Replace(advice, member, new Placeholder("address")).Select(p => p.If(HostIsGone, $"{member} needs another host")),
                 ]),
             EtcdMemberState.CatchingUp or EtcdMemberState.NotStarted or EtcdMemberState.StartFailed => Finding(
                 MemberNotJoined, status.Reason,
@@ -104,8 +104,7 @@ internal static class MemberFindings
             EtcdMemberState.DataLost when WhyNewer(facts, host!) is { } newer => Finding(
                 MemberDataNewer, $"{status.Reason}; {newer}",
                 [
-                    commands.Restore("", RestoreAdvice.FromMember, member.Name, replacesRunning: true)
-                        .After($"Find out which data is correct. Continue only to keep the data of {member}.") with { Members = [member] },
+                    Proposals.KeepingDataOf(commands.RestoreFrom(member, replacesRunning: true), member),
                     .. DiscardNewerData(advice, member),
                 ]),
             EtcdMemberState.DataLost => Finding(MemberDataLost, status.Reason, Replace(advice, member, null)),
@@ -117,11 +116,8 @@ internal static class MemberFindings
             => advice.Finding(id, Warning, member.Name, evidence, facts.HasQuorum ? proposals : []);
     }
 
-    private static IEnumerable<Proposal> DiscardNewerData(Advice advice, EtcdMember member) => Replace(advice, member, null).Select(
-        replace => replace.If(DataIsUnwanted, $"If the data of {member} is not needed") with
-        {
-            DataLoss = $"the newer data of {member}, which is renamed and not deleted",
-        });
+    private static IEnumerable<Proposal> DiscardNewerData(Advice advice, EtcdMember member)
+        => Replace(advice, member, null).Select(replace => Proposals.DiscardingDataOf(replace, member));
 
     // Describes data that has another cluster ID and is not known to be older than the running cluster. A restore always raises the
     // revision, so newer data is not a leftover from before a restore, and may be the only good copy.
@@ -145,7 +141,7 @@ internal static class MemberFindings
             : Proposals.Reconnect(member);
         foreach (Proposal replace in Replace(advice, member, new Placeholder("new host")))
         {
-            yield return replace.If(HostIsGone, $"If the host of {member} is gone permanently");
+            yield return replace.If(HostIsGone, $"the host of {member} is gone permanently");
         }
     }
 
@@ -168,8 +164,8 @@ internal static class MemberFindings
         return
         [
             start,
-            Proposals.Restart(member).When(hangs).If(ProblemPersists, $"If {member} still does not respond"),
-            .. replace.Select(p => p.If(ProblemPersists, $"If {member} stays unhealthy because its data is damaged")),
+            Proposals.Restart(member).When(hangs).If(ProblemPersists, $"{member} still does not respond"),
+            .. replace.Select(p => p.If(ProblemPersists, $"{member} stays unhealthy because its data is damaged")),
         ];
     }
 
@@ -271,7 +267,7 @@ internal static class MemberFindings
     }
 
     private static Proposal Unwanted(Advice advice, EtcdMember member)
-        => advice.Commands.Remove(member).If(MemberIsUnwanted, "If the member is no longer needed");
+        => advice.Commands.Remove(member).If(MemberIsUnwanted, "the member is no longer needed");
 
     // A member that was removed with Remove-EtcdMember has no data left, so the topology is probably out of date. A member that still has
     // its data was removed with etcdctl, or by --force-new-cluster.
@@ -279,7 +275,7 @@ internal static class MemberFindings
     {
         Proposal add = advice.Commands.Repair(member) with { Description = $"Add {member} to the cluster again." };
         return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, Unwanted(advice, member)]
-            : [advice.Commands.Refresh(), add.If(ChangeIsUnwanted, $"If {member} should be a member")];
+            : [advice.Commands.Refresh(), add.If(ChangeIsUnwanted, $"{member} should be a member")];
     }
 
     private static IEnumerable<EtcdFinding> NotInTopology(Advice advice) =>
@@ -290,7 +286,7 @@ internal static class MemberFindings
         select entry.HasStarted
             ? advice.Finding(
                 MemberNotInTopology, Warning, entry.Name, $"the cluster has this member at {urls}, but the topology does not",
-                advice.Commands.Refresh(), remove.If(MemberIsUnwanted, "If the member is not needed"))
+                advice.Commands.Refresh(), remove.If(MemberIsUnwanted, "the member is not needed"))
             : advice.Finding(
                 MemberNotInTopology, Warning, entry.Name, $"the member was added at {urls}, has never started, and is not in the topology",
                 remove);

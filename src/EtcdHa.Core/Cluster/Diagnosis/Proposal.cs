@@ -10,7 +10,8 @@ internal sealed record Placeholder(string Name);
 /// <param name="Cmdlet">The name of the cmdlet; empty for a manual task.</param>
 internal sealed record Proposal(string Description, string Cmdlet = "")
 {
-    public EtcdActionCondition Condition { get; init; }
+    /// <summary>The condition that was added last. <see cref="Text"/> has all of them.</summary>
+    public EtcdActionCondition Condition { get; private init; }
 
     public IReadOnlyList<EtcdMember> Members { get; init; } = [];
 
@@ -29,7 +30,14 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     /// <summary>Whether the operator must do something first. The action is then a manual task that ends with the command.</summary>
     public bool NeedsPreparation { get; private init; }
 
-    public string DataLoss { get; init; } = "";
+    /// <summary>The data that is given up. Only <see cref="Discarding"/> sets it, so such a proposal always has a condition.</summary>
+    public string DataLoss { get; private init; } = "";
+
+    /// <summary>The description, preceded by the conditions.</summary>
+    public string Text => Clauses.Count == 0 ? Description
+        : $"If {string.Join(", and ", Clauses)}, {char.ToLowerInvariant(Description[0])}{Description[1..]}";
+
+    private IReadOnlyList<string> Clauses { get; init; } = [];
 
     public Proposal With(string name, object value) => this with { Arguments = [.. Arguments, (name, value)] };
 
@@ -39,16 +47,34 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     public Proposal After(string task) => this with { Description = task, NeedsPreparation = true };
 
     /// <summary>Returns a copy that applies only if the operator confirms a condition.</summary>
-    /// <param name="clause">The condition in words, such as "If the host is gone permanently". It is put before the description.</param>
-    public Proposal If(EtcdActionCondition condition, string clause)
-        => this with { Condition = condition, Description = $"{clause}, {char.ToLowerInvariant(Description[0])}{Description[1..]}" };
+    /// <param name="clause">The condition in words, such as "the host is gone permanently"; null if the description implies it.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The condition is <see cref="EtcdActionCondition.None"/>.</exception>
+    public Proposal If(EtcdActionCondition condition, string? clause)
+    {
+        if (condition == EtcdActionCondition.None)
+        {
+            throw new ArgumentOutOfRangeException(nameof(condition));
+        }
+
+        return this with { Condition = condition, Clauses = clause is null ? Clauses : [.. Clauses.Prepend(clause).Distinct()] };
+    }
+
+    /// <summary>Returns a copy that gives up data. The condition asks what EtcdHa cannot observe, and what the operator can answer.</summary>
+    /// <param name="data">The words after "You lose".</param>
+    public Proposal Discarding(string data, EtcdActionCondition condition, string clause) => If(condition, clause) with { DataLoss = data };
+
+    /// <summary>Returns a copy whose description ends with a sentence about a side effect.</summary>
+    public Proposal Noting(string sentence) => this with { Description = $"{Description} {sentence}" };
+
+    /// <summary>Returns the same step as a manual task.</summary>
+    public Proposal ByHand(string instructions) => Noting(instructions) with { Cmdlet = "", Request = null };
 
     public EtcdAction ToAction(EtcdTopology topology, string stagingPath)
     {
         EtcdAction action = new()
         {
             Condition = Condition,
-            Description = TerminalText.Sanitize(Description),
+            Description = TerminalText.Sanitize(Text),
             Members = [.. Members.Select(m => m.Name)],
             DataLoss = DataLoss,
         };

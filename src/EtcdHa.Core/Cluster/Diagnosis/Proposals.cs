@@ -31,18 +31,24 @@ internal sealed class Proposals(ClusterFacts facts)
     public static string HostsOf(IReadOnlyList<EtcdMember> members) => $"the {(members.Count == 1 ? "host" : "hosts")} of {Names(members)}";
 
     public static Proposal Reconnect(params IReadOnlyList<EtcdMember> members)
-        => new($"Start {HostsOf(members)}, or fix the network or the SSH login.")
-        {
-            Members = members,
-            Condition = EtcdActionCondition.HostCanReturn,
-        };
+        => Manual($"Start {HostsOf(members)}, or fix the network or the SSH login.", members).If(EtcdActionCondition.HostCanReturn, null);
+
+    /// <summary>Makes a repair or a removal a question, because the member may have data that no other member has.</summary>
+    public static Proposal DiscardingDataOf(Proposal replacement, EtcdMember member) => replacement.Discarding(
+        $"data that only {member} has; it is renamed, not deleted", EtcdActionCondition.DataIsUnwanted,
+        $"the data of {member} is not needed");
+
+    /// <summary>Makes a restore from one member a question, because the other members serve different data.</summary>
+    public static Proposal KeepingDataOf(Proposal restore, EtcdMember member) => restore.Discarding(
+        "data that only the other members have; it is renamed, not deleted", EtcdActionCondition.DataIsUnwanted,
+        $"{member} has the correct data, and the data of the other members is not needed");
 
     public Proposal Refresh()
     {
-        Proposal refresh = new("Update the topology and the staging folder from the hosts.", ImportCmdlet)
+        const string Description = "Update the topology and the staging folder from the hosts. This overwrites edits that were never applied.";
+        Proposal refresh = new(Description, ImportCmdlet)
         {
             Arguments = [("Refresh", true)],
-            DataLoss = "edits to the topology that have not been applied to the hosts",
 
             // The refresh reads from the hosts of the running cluster. If no cluster is running, any host with its files will do.
             Helps = facts.AreHostsSkipped || facts.Hosts.Any(CanRefreshFrom),
@@ -96,14 +102,14 @@ internal sealed class Proposals(ClusterFacts facts)
         .With("EtcdVersion", $"{EtcdImage.VersionIn(EtcdImage.For(Topology))}");
 
     public Proposal RollBackUpgrade() => OnCluster("Roll back instead.", "Update-EtcdCluster", Upgrade).With("Undo", true)
-        .If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the previous version");
+        .If(EtcdActionCondition.ChangeIsUnwanted, "you want to keep the previous version");
 
     public Proposal Start(params IReadOnlyList<EtcdMember> members)
     {
         Proposal start = OnMembers(
             $"Start etcd on {Names(members)} with the existing data.", "Start-EtcdMember", new StartRequest(members));
         return members.Any(m => facts.HostOf(m)?.Etcd.Stopped is not null)
-            ? start.If(EtcdActionCondition.MaintenanceIsFinished, "If the maintenance is finished")
+            ? start.If(EtcdActionCondition.MaintenanceIsFinished, "the maintenance is finished")
             : start;
     }
 
@@ -131,7 +137,7 @@ internal sealed class Proposals(ClusterFacts facts)
             .When(members.All(facts.CanRestart));
         if (members.Any(m => facts.HostOf(m) is { HasExitedWithEditedManifest: true }))
         {
-            install = install with { DataLoss = "edits to the manifest that are not in the topology" };
+            install = install.Noting("Edits to the manifest that are not in the topology are overwritten.");
         }
 
         return EtcdIds.AreUnique(Topology) ? install : install.With("StaleData", nameof(EtcdStaleData.Adopt));
@@ -141,17 +147,14 @@ internal sealed class Proposals(ClusterFacts facts)
     {
         Proposal copy = OnMembers(
             $"Copy the cluster's CA to {member}, whose host has another CA.", "Copy-EtcdMemberFiles", new(ReplaceFiles, [member]));
-        return copy.With("ReplaceCa", true) with { DataLoss = "the CA and the certificates that are on the host now" };
+        return copy.With("ReplaceCa", true) .Noting("The certificates on that host are replaced.");
     }
 
     /// <summary>Returns the command that prepares a host with another CA, and with data that the cluster does not use.</summary>
     public static Proposal Clear(EtcdMember member)
     {
         string description = $"Move the files of {member} aside, because its host has another CA.";
-        return OnMembers(description, UninstallCmdlet, new UninstallRequest([member], EndsCluster: false)) with
-        {
-            DataLoss = $"the data of {member}, which is renamed and not deleted",
-        };
+        return DiscardingDataOf(OnMembers(description, UninstallCmdlet, new UninstallRequest([member], EndsCluster: false)), member);
     }
 
     public Proposal Uninstall(params IReadOnlyList<EtcdMember> members)
@@ -163,10 +166,8 @@ internal sealed class Proposals(ClusterFacts facts)
             || facts.View.Find(h.Member) is not { ServingState: EtcdServingState.Unknown });
         UninstallRequest request = new(members, EndsCluster: false) { MayLoseQuorum = !isConfirmed, OnlyMovesData = true };
         Proposal uninstall = OnMembers($"Move the data of {Names(members)} aside, so that a restore is allowed.", UninstallCmdlet, request)
-            .When(facts.RespondingClusterId is null && (isConfirmed || isNoneServing)) with
-        {
-            DataLoss = $"the data of {Names(members)}, which is renamed and not deleted",
-        };
+            .When(facts.RespondingClusterId is null && (isConfirmed || isNoneServing))
+            .Discarding($"the data of {Names(members)}, which is renamed and not deleted", EtcdActionCondition.ProblemPersists, "the members cannot regain the quorum");
         return isConfirmed ? uninstall : uninstall.With("AllowQuorumLoss", true);
     }
 
@@ -186,7 +187,7 @@ internal sealed class Proposals(ClusterFacts facts)
     public Proposal Remove(EtcdMember member)
     {
         Proposal remove = OnMembers($"Remove {member} from the cluster.", "Remove-EtcdMember", new RemoveMemberRequest(member));
-        return FinishingUpgrade(remove with { DataLoss = OneCopy(member) });
+        return FinishingUpgrade(remove);
     }
 
     /// <summary>Returns the command that removes a member that is not in the topology.</summary>
@@ -194,7 +195,6 @@ internal sealed class Proposals(ClusterFacts facts)
     {
         Arguments = [("MemberId", other.Id!)],
         Request = new RemoveUnknownMemberRequest(Topology.Members, other.Id!),
-        DataLoss = other.HasStarted ? OneCopy(other.Name) : "",
     };
 
     public Proposal Add(EtcdMember member) => new($"Add {member} to the cluster.", "Add-EtcdMember")
@@ -231,13 +231,21 @@ internal sealed class Proposals(ClusterFacts facts)
         return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
     }
 
+    /// <summary>Returns the command that restores the cluster from the data of one member.</summary>
+    /// <inheritdoc cref="Restore" path="/param[@name='replacesRunning']"/>
+    public Proposal RestoreFrom(EtcdMember survivor, bool replacesRunning = false)
+        => Restore($"Restore the cluster from the data of {survivor}.", RestoreAdvice.FromMember, survivor.Name, replacesRunning) with
+        {
+            Members = [survivor],
+        };
+
     /// <summary>Returns the command that rolls back to the snapshot that a rollback has saved.</summary>
     /// <param name="sourceCluster">The name of the snapshot's cluster; null if the snapshot has the topology's UID.</param>
     /// <param name="lostMembers">The members that the operator has declared lost. The command declares no others lost.</param>
     public Proposal UndoRollback(string snapshotPath, string? sourceCluster, IEnumerable<string> lostMembers, bool mayKeepRevision)
     {
         Proposal undo = Restore("Undo the rollback.", RestoreAdvice.SnapshotPath, snapshotPath, replacesRunning: true)
-            .If(EtcdActionCondition.ChangeIsUnwanted, "If you need the data from before the rollback")
+            .Discarding("writes made since the rollback", EtcdActionCondition.ChangeIsUnwanted, "you need the data from before the rollback")
             .When(Topology.Members.All(member => facts.CanChange(member) || lostMembers.Contains(member.Name)));
         undo = sourceCluster is null ? undo : undo.With(SourceCluster, sourceCluster);
         return mayKeepRevision ? undo.With("AllowOldRevision", true) : undo;
@@ -274,7 +282,6 @@ internal sealed class Proposals(ClusterFacts facts)
         {
             Arguments = [("AcceptDataLoss", Topology.ToString())],
             Request = new AcceptDataLossRequest(Topology.Members, backups),
-            DataLoss = "the data from before the loss; its backups are kept, but count as those of another cluster",
         };
         return facts.BackupFolder is { } folder ? accept.With("BackupPath", folder) : accept;
     }
@@ -290,13 +297,10 @@ internal sealed class Proposals(ClusterFacts facts)
         return facts.OwnerOf(host) == Ownership.Ours || facts.RoleOf(host) == HostRole.Member || isClusterUnknown;
     }
 
-    private static string OneCopy(object member) => $"the copy of the data on {member}; the other members keep theirs";
-
     // The removal of the last member with the old version of an unfinished upgrade needs -FinishUpgrade.
     private Proposal FinishingUpgrade(Proposal removal) => !UnfinishedRule.EndsRollback(facts, removal.Request!) ? removal
-        : removal.With("FinishUpgrade", true) with
+        : removal.With("FinishUpgrade", true).Noting("The unfinished upgrade can then no longer be rolled back.") with
         {
             Request = removal.Request! with { MayFinishUpgrade = true },
-            DataLoss = "the option to roll back the unfinished upgrade",
         };
 }

@@ -44,7 +44,7 @@ internal static class QuorumFindings
             ? advice.Finding(NotInstalled, Critical, null, evidence, install)
             : advice.Finding(
                 NotInstalled, Critical, null, "no member responds, and the topology has no cluster ID",
-                install.If(EtcdActionCondition.NotInstalled, "If the cluster has never been installed"));
+                install.If(EtcdActionCondition.NotInstalled, "the cluster has never been installed"));
     }
 
     public static EtcdFinding OfSeparateClusters(Advice advice)
@@ -73,10 +73,8 @@ internal static class QuorumFindings
         {
             yield return advice.Finding(
                 LeaderUnstable, Warning, null, "the members do not agree on the leader and the Raft term",
-                new Proposal("If this is not a single election, check the disk and network latency.", "Measure-EtcdCluster")
-                {
-                    Condition = EtcdActionCondition.ProblemPersists,
-                });
+                new Proposal("Check the disk and network latency.", "Measure-EtcdCluster")
+                    .If(EtcdActionCondition.ProblemPersists, "this is not a single election"));
         }
     }
 
@@ -166,7 +164,7 @@ internal static class QuorumFindings
             .. start.Length > 0 ? start : [Investigate(facts, intact), .. EndHanging(facts, intact)],
             .. reconnect,
             .. RestoreAdvice.Of(advice).Where(p => p.Cmdlet != Proposals.ImportCmdlet).Select(
-                p => p.If(EtcdActionCondition.ProblemPersists, "If the members cannot regain the quorum")),
+                p => p.If(EtcdActionCondition.ProblemPersists, "the members cannot regain the quorum")),
         ];
     }
 
@@ -204,5 +202,5 @@ internal static class QuorumFindings
             && host.Etcd is { Own.Count: 1, Manifest: not null, IsKubeletRunning: true, LacksDataFiles: false }
             && NextStartRule.Refusal(host.HostName, facts.Topology, host.Member, host.Etcd) is null
         select Proposals.Manual($"Run 'kill -KILL {host.Etcd.Own[0].Id}' on its host. The kubelet starts etcd again.", host.Member)
-            .If(EtcdActionCondition.ProblemPersists, $"If {host.Member} still does not respond");
+            .If(EtcdActionCondition.ProblemPersists, $"{host.Member} still does not respond");
 }

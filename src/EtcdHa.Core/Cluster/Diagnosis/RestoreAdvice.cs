@@ -26,7 +26,7 @@ internal static class RestoreAdvice
 
         return unreachable.Length == 0 ? proposals : proposals.Select(p => p.If(
             EtcdActionCondition.HostIsGone,
-            $"If {Proposals.HostsOf(unreachable)} {(unreachable.Length == 1 ? "is" : "are")} gone permanently"));
+            $"{Proposals.HostsOf(unreachable)} {(unreachable.Length == 1 ? "is" : "are")} gone permanently"));
     }
 
     /// <summary>Returns the hosts whose data can be the source of a restore.</summary>
@@ -42,7 +42,7 @@ internal static class RestoreAdvice
                 $"Set up new hosts for {Proposals.Names(lost)}, and put their addresses in the topology. A restore needs a host for more "
                 + "than half of the members. Then run Get-EtcdRecoveryOption.", lost);
             return LocalStateFindings.Unconfirmed(facts) is null ? replace
-                : replace.If(EtcdActionCondition.ProblemPersists, "If the hosts run another cluster, and this one is gone");
+                : replace.If(EtcdActionCondition.ProblemPersists, "the hosts run another cluster, and this one is gone");
         }
 
         if (facts.Topology.ManagedBy == EtcdManager.Systemd)
@@ -105,14 +105,14 @@ internal static class RestoreAdvice
 
         return facts.Snapshots.Where(s => facts.OwnerOf(s) == Ownership.Ours && s.Content.Integrity == EtcdSnapshotIntegrity.Verified)
             .OrderByDescending(snapshot => facts.History.RankOf(snapshot.Revision)).Take(1)
-            .Select(s => advice.Commands.RestoreAlone(last, s.Content.Path) with { DataLoss = "writes made since the snapshot" });
+            .Select(s => Losing(advice.Commands.RestoreAlone(last, s.Content.Path), "writes made since the snapshot"));
     }
 
     // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
     private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)
         => Survivors(advice.Facts).Where(_ => !advice.Facts.CanLock)
             .OrderBy(h => advice.Facts.IsDamaged(h.Member)).ThenByDescending(Position).Take(1)
-            .Select(h => advice.Commands.RestoreAlone(h.Member) with { DataLoss = OfMember(advice, h.Member).DataLoss });
+            .Select(h => Losing(advice.Commands.RestoreAlone(h.Member), OfMember(advice, h.Member).DataLoss));
 
     // Sorts by etcd revision and then by Raft index, never by file time. The Raft index alone is unreliable, because a restore resets it.
     private static (long? Revision, ulong? Index) Position(InspectedHost host) => (host.Position?.Revision, host.Position?.Index);
@@ -128,14 +128,14 @@ internal static class RestoreAdvice
         InspectedHost[] doubtful = facts.NeedsRollback ? [] : [.. Survivors(facts).Where(h => IsDoubtful(facts, h))];
         Proposal[] intact =
         [
-            .. sources.Select(source => source.Restore with { DataLoss = source.Restore.DataLoss + RevisionRange(source.Copy, newest) }),
+            .. sources.Select(source => Losing(source.Restore, source.Restore.DataLoss + RevisionRange(source.Copy, newest))),
             .. doubtful.Where(h => !facts.IsDamaged(h.Member)).Select(h => OfMember(advice, h.Member)),
         ];
         Proposal[] better = [.. Unavailable(advice, sources.FirstOrDefault()?.Copy)];
         IEnumerable<Proposal> restores =
         [
             .. intact.Select(restore => better.Length == 0 ? restore
-                : restore.If(EtcdActionCondition.ProblemPersists, "If the newer backup cannot be used")),
+                : restore.If(EtcdActionCondition.ProblemPersists, "the newer backup cannot be used")),
             .. Unidentified(advice),
         ];
 
@@ -144,10 +144,10 @@ internal static class RestoreAdvice
         [
             .. better,
             .. (better.Length > 0 ? restores : restores.DefaultIfEmpty(OfUnknownSnapshot(advice))).Select(WithWritesOfRunningMembers),
-            .. all.Except(sources).Select(source => source.Restore with { DataLoss = "all data from before the cluster started empty" })
-                .Select(restore => restore.If(EtcdActionCondition.DataIsUnwanted, "If you need only what was written since the data loss")),
+            .. all.Except(sources).Select(source => Losing(source.Restore, "all data from before the cluster started empty"))
+                .Select(restore => restore.If(EtcdActionCondition.DataIsUnwanted, "you need only what was written since the data loss")),
             .. doubtful.Where(h => facts.IsDamaged(h.Member)).OrderByDescending(Position)
-                .Select(h => OfMember(advice, h.Member).If(EtcdActionCondition.ProblemPersists, "If no other data is recent enough")),
+                .Select(h => OfMember(advice, h.Member).If(EtcdActionCondition.ProblemPersists, "no other data is recent enough")),
         ];
 
         // The histories have diverged, so even a snapshot with a higher revision can lack the writes of the running members.
@@ -155,11 +155,11 @@ internal static class RestoreAdvice
         {
             if (facts.ServesSeparateClusters)
             {
-                return restore.If(EtcdActionCondition.DataIsUnwanted, "If the writes to the separate clusters are saved or not needed");
+                return restore.If(EtcdActionCondition.DataIsUnwanted, "the writes to the separate clusters are saved or not needed");
             }
 
             return facts.NeedsRollback
-                ? restore with { DataLoss = $"{restore.DataLoss}, and the current data, which is saved as a snapshot" }
+                ? Losing(restore, $"{restore.DataLoss}, and the current data, which is saved as a snapshot")
                 : restore;
         }
     }
@@ -226,14 +226,14 @@ internal static class RestoreAdvice
             .OrderByDescending(b => history.RankOf(b.Copy)).Take(1).Select(b => b.Restore);
     }
 
-    private static Proposal OfMember(Advice advice, EtcdMember survivor)
-        => advice.Commands.Restore($"Restore the cluster from the data of {survivor}.", FromMember, survivor.Name) with
-        {
-            Members = [survivor],
-            DataLoss = !advice.Facts.UidKeys.ContainsKey(survivor) && IsDoubtful(advice.Facts, advice.Facts.HostOf(survivor)!)
-                ? "possibly all data, because the member's database cannot be read"
-                : "writes that had not reached this member",
-        };
+    private static Proposal OfMember(Advice advice, EtcdMember survivor) => Losing(
+        advice.Commands.RestoreFrom(survivor),
+        !advice.Facts.UidKeys.ContainsKey(survivor) && IsDoubtful(advice.Facts, advice.Facts.HostOf(survivor)!)
+            ? "possibly all data, because the member's database cannot be read"
+            : "writes that had not reached this member");
+
+    private static Proposal Losing(Proposal restore, string data)
+        => restore.Discarding(data, EtcdActionCondition.NoNewerCopyExists, "you have no newer copy of the data");
 
     private static Proposal OfSnapshot(Advice advice, SavedSnapshot saved)
     {
@@ -253,7 +253,7 @@ internal static class RestoreAdvice
         orderby snapshot.Revision.Revision descending
         select OfSnapshot(advice, snapshot).With(Proposals.SourceCluster, snapshot.Identity.Name).If(
             EtcdActionCondition.SnapshotIsOfThisCluster,
-            $"If the members at {string.Join(", ", members.SelectMany(m => m.PeerUrls))} belonged to this cluster");
+            $"the members at {string.Join(", ", members.SelectMany(m => m.PeerUrls))} belonged to this cluster");
 
     private static Proposal OfUnknownSnapshot(Advice advice) => OfFile(
         advice,
@@ -262,7 +262,7 @@ internal static class RestoreAdvice
         new Placeholder("snapshot"));
 
     private static Proposal OfFile(Advice advice, string description, object path)
-        => advice.Commands.Restore(description, SnapshotPath, path) with { DataLoss = "writes made since the snapshot" };
+        => Losing(advice.Commands.Restore(description, SnapshotPath, path), "writes made since the snapshot");
 
     private static string RevisionRange(KnownRevision copy, long? newest) => string.Create(
         CultureInfo.InvariantCulture, $" (after revision {copy.Revision}{(newest > copy.Revision ? $", up to at least {newest}" : "")})");

@@ -90,9 +90,9 @@ internal static class UnfinishedFindings
         return advice.Finding(
             MigrationUnfinished, Warning, null, evidence,
             Move("Resume the migration, and keep the old members", "KeepOldMembers").When(keeps),
-            keeps ? finish.If(EtcdActionCondition.MaintenanceIsFinished, "If you are ready to remove the old members") : finish,
+            keeps ? finish.If(EtcdActionCondition.MaintenanceIsFinished, "you are ready to remove the old members") : finish,
             Move("Undo the migration", "Undo").When(hasAllOld)
-                .If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the old members"));
+                .If(EtcdActionCondition.ChangeIsUnwanted, "you want to keep the old members"));
 
         Proposal Move(string description, string? option)
         {
@@ -149,7 +149,7 @@ internal static class UnfinishedFindings
             Proposal undo = finish.With("Undo", true) with { Description = "Roll back instead." };
             yield return advice.Finding(
                 CaRotationUnfinished, Warning, null, "a CA rotation is unfinished",
-                finish, undo.If(EtcdActionCondition.ChangeIsUnwanted, "If you want to keep the old CA"));
+                finish, undo.If(EtcdActionCondition.ChangeIsUnwanted, "you want to keep the old CA"));
         }
         else if (UnfinishedRule.RecordedRotation(cluster) is { } recorded)
         {
