@@ -1,4 +1,4 @@
-namespace EtcdHa.Core.Features.Restore;
+namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
 /// The operator's options for a restore. The data comes from <see cref="SnapshotPath"/> or, if that is null, from <see cref="Survivor"/>.
