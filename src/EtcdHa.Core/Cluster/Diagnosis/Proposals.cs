@@ -220,7 +220,7 @@ internal sealed class Proposals(ClusterFacts facts)
         Proposal restore = new(description, RestoreCmdlet)
         {
             Arguments = [(parameter, source), ("ClusterName", Topology.ToString())],
-            Request = new RestoreDataRequest([.. Topology.Members.Except(lost)])
+            Request = new RestoreRequest([.. Topology.Members.Except(lost)])
             {
                 RollsBack = rollsBack,
                 Survivor = parameter == RestoreAdvice.FromMember ? source as string ?? "the chosen member" : null,
@@ -265,7 +265,7 @@ internal sealed class Proposals(ClusterFacts facts)
                 ("SingleMember", true), ("ClusterName", Topology.ToString()),
                 ("LostMember", Topology.Members.Where(m => !facts.CanChange(m)).Select(m => m.Name).ToArray()),
             ],
-            Request = new RestoreDataRequest([.. Topology.Members.Where(facts.CanChange)])
+            Request = new RestoreRequest([.. Topology.Members.Where(facts.CanChange)])
             {
                 OnlyMember = last.Name,
                 Survivor = snapshotPath is null ? last.Name : null,

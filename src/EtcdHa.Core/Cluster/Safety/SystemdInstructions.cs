@@ -17,7 +17,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     public string For(ChangeRequest request) => request switch
     {
-        RestoreDataRequest restore => Restore(restore),
+        RestoreRequest restore => Restore(restore),
         StartRequest => OnEach(request.Targets, "start"),
         StopRequest => OnEach(request.Targets, "stop"),
         RestartRequest => OnEach(request.Targets, "restart"),
@@ -123,7 +123,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     }
 
     // The new token keeps a member that misses the restore from joining the restored cluster.
-    private string Restore(RestoreDataRequest request)
+    private string Restore(RestoreRequest request)
     {
         EtcdTopology restored = Topology with { Members = request.RestoredMembers(Topology) };
         EtcdMember[] members = [.. restored.Members.Where(request.IsTarget)];

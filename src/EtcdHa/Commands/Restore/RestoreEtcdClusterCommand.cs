@@ -270,15 +270,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
 
     private protected override string Activity => "Restoring the cluster";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
-        => new RestoreDataRequest([.. members.Where(member => !LostMember.Contains(member.Name))])
-        {
-            RollsBack = Rollback,
-            OnlyMember = _request?.OnlyMember,
-            Survivor = FromMember.Length > 0 ? FromMember : null,
-            SnapshotPath = _request?.SnapshotPath,
-            ChangesHosts = Address.Length > 0,
-        };
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(members);
 
     // The staged token need not match the topology, because a restore generates a new one.
     private protected override StagingUse Staging => StagingUse.None;
@@ -308,10 +300,11 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
             throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _request.SnapshotPath, file);
         }
 
-        _request = ResolveTopology(new(name)
+        _request = ResolveTopology(new([])
         {
+            ClusterName = name,
             SnapshotPath = file,
-            Survivor = FromMember,
+            Survivor = FromMember.Length > 0 ? FromMember : null,
             LostMembers = LostMember,
             SkipsHashCheck = SkipHashCheck,
             SourceCluster = SourceCluster,
@@ -325,11 +318,17 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new RestoreProcedure(context, _request ?? throw new InvalidOperationException("The cmdlet has received no input."));
+        => new RestoreProcedure(context, RequestFor(members));
 
     private EtcdTopology? GivenTopology => MyInvocation.BoundParameters.GetValueOrDefault(nameof(Topology)) is null ? null : Topology;
 
     private string DestinationFile => Path.Combine(FilePaths.New(this, Destination ?? CopyName ?? "."), RestoreTopology.FileName);
+
+    private RestoreRequest RequestFor(IReadOnlyList<EtcdMember> members)
+    {
+        RestoreRequest request = _request ?? throw new InvalidOperationException("The cmdlet has received no input.");
+        return request with { Targets = [.. members.Where(member => !LostMember.Contains(member.Name))] };
+    }
 
     // Returns null with -FromMember.
     private string? FindSnapshot(string clusterName)

@@ -223,7 +223,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     {
         int[] lost = Indexes(action.Parameters.GetValueOrDefault("LostMember"));
         int[] source = Indexes(action.Parameters.GetValueOrDefault("FromMember"));
-        Submit(new RestoreDataRequest(MembersAt(model.Indexes.Except(lost))) { OnlyMember = onlyMember }, action);
+        Submit(new RestoreRequest(MembersAt(model.Indexes.Except(lost))) { OnlyMember = onlyMember }, action);
         Require(model.Live is null && action.DataLoss.Length > 0, "the cluster has a quorum, or the data loss is not stated");
         Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
         Require(

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Cluster.Safety;
 
@@ -25,9 +26,9 @@ public sealed class OtherToolInstructionsTests
         ["restart"] = new RestartRequest(Members),
         ["defragment offline"] = new DefragmentRequest([Last], IsOffline: true),
         ["repair"] = new RepairMemberRequest(Last, Last),
-        ["restore a snapshot"] = new RestoreDataRequest(Members) { SnapshotPath = "/backups/prod.db" },
-        ["restore a survivor alone"] = new RestoreDataRequest([Last]) { OnlyMember = Last.Name, Survivor = Last.Name },
-        ["restore with a new host"] = new RestoreDataRequest([Last]) { ChangesHosts = true },
+        ["restore a snapshot"] = new RestoreRequest(Members) { SnapshotPath = "/backups/prod.db" },
+        ["restore a survivor alone"] = new RestoreRequest([Last]) { OnlyMember = Last.Name, Survivor = Last.Name },
+        ["restore with a new host"] = new RestoreRequest([Last]) { Original = Samples.Guide() },
         ["replace a host"] = new RepairMemberRequest(Last, Moved),
         ["change an address"] = new ChangeMemberRequest(Last, Moved),
         ["add"] = new AddMemberRequest(Members, new("infra3", "10.0.0.9")),

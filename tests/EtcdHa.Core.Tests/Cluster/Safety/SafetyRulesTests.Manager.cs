@@ -26,14 +26,14 @@ public sealed partial class SafetyRulesTests
         ChangeRequest[] pod =
         [
             new StartRequest([last]), new StopRequest([last]), new RestartRequest(all), new DefragmentRequest(all, IsOffline: true),
-            new RepairMemberRequest(last, last), new RestoreDataRequest(all), new RestoreDataRequest(all) { RollsBack = true },
-            new RestoreDataRequest([last]) { OnlyMember = last.Name, Survivor = last.Name },
+            new RepairMemberRequest(last, last), new RestoreRequest(all), new RestoreRequest(all) { RollsBack = true },
+            new RestoreRequest([last]) { OnlyMember = last.Name, Survivor = last.Name },
         ];
         ChangeRequest[] installation =
         [
             new(Install, all), new(CopyFiles, all), new(ReplaceFiles, all), new(ConfigureKubelet, all), new(ConfigureClients, []),
             new(Upgrade, all), new(RenewCertificates, all), new(RotateCa, all), new AddMemberRequest(all, new("infra3", "10.0.0.9")),
-            new ChangeMemberRequest(last, moved), new RepairMemberRequest(last, moved), new RestoreDataRequest(all) { ChangesHosts = true },
+            new ChangeMemberRequest(last, moved), new RepairMemberRequest(last, moved), new RestoreRequest(all) { Original = Three },
             new UninstallRequest([last], EndsCluster: false), new UninstallRequest(all, EndsCluster: true),
         ];
 

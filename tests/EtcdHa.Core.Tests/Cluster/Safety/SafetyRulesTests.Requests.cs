@@ -372,7 +372,7 @@ public sealed partial class SafetyRulesTests
     public void A_restore_needs_its_hosts_and_a_quorum_that_cannot_return(string state, bool rollsBack, string? only, string? expected)
         => AssertOutcome(
             expected, state,
-            facts => new RestoreDataRequest([.. Three.Members.Where(facts.CanChange)]) { RollsBack = rollsBack, OnlyMember = only });
+            facts => new RestoreRequest([.. Three.Members.Where(facts.CanChange)]) { RollsBack = rollsBack, OnlyMember = only });
 
     [Theory]
     [InlineData("SSS lost", null)]
@@ -425,7 +425,7 @@ public sealed partial class SafetyRulesTests
             (new RemoveUnknownMemberRequest(all, "4"), RemoveMember, FactParts.Quorum),
             (new RepairMemberRequest(all[0], all[0]), RepairMember, WithData),
             (new ChangeMemberRequest(all[0], Fourth), ChangeMember, FactParts.Quorum),
-            (new RestoreDataRequest(all), Restore, FactParts.None),
+            (new RestoreRequest(all), Restore, FactParts.None),
             (new AcceptDataLossRequest(all, []), Operate, FactParts.Quorum | FactParts.UidKeys),
         ];
 

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -33,7 +34,8 @@ public sealed class ClusterRestoreTests
         await cluster.RunMaintenanceAsync(async (hosts, health, quorumGuard, events) =>
         {
             var context = new ClusterContext(cluster.Topology, cluster.StagingPath, hosts, health) { Events = events };
-            using var restore = new ClusterRestore(context, new($"{cluster.Topology}") { Survivor = "infra0" }, quorumGuard);
+            RestoreRequest request = new(cluster.Topology.Members) { ClusterName = $"{cluster.Topology}", Survivor = "infra0" };
+            using var restore = new ClusterRestore(context, request, quorumGuard);
             RestoreState shown = await restore.ObserveAsync(Token);
             await restore.Checks.RequireQuorumLostAsync(shown, Token);
             foreach (int member in away)
@@ -95,7 +97,7 @@ public sealed class ClusterRestoreTests
         File.WriteAllBytes(files["a.db"], SnapshotReaderTests.Bytes("3.5.30")[..^cut]);
         using var file = OpenSnapshot.Of(files["a.db"], Token);
 
-        string? Error(bool skipsHash) => ErrorOf(() => RestoreSource.Of(file, new("prod") { SkipsHashCheck = skipsHash }, Token));
+        string? Error(bool skipsHash) => ErrorOf(() => RestoreSource.Of(file, new([]) { SkipsHashCheck = skipsHash }, Token));
 
         Assert.Equal(cut == 0 ? null : "SnapshotRejected", Error(skipsHash: false));
         Assert.Equal(whenAllowed, Error(skipsHash: true));

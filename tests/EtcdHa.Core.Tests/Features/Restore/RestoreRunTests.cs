@@ -47,7 +47,10 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
     private TestHost[] Hosts => [.. Cluster.Topology.Members.Select(m => Cluster[m.Name])];
 
-    private RestoreRequest Survivor => new($"{Cluster.Topology}") { Survivor = "infra0" };
+    private RestoreRequest Survivor => new(Cluster.Topology.Members) { ClusterName = $"{Cluster.Topology}", Survivor = "infra0" };
+
+    private RestoreRequest FromSnapshot
+        => Survivor with { Survivor = null, SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster };
 
     [Fact]
     public async Task The_survivor_is_stopped_only_after_the_members_without_data_are_disabled()
@@ -95,8 +98,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
-        RestoreRequest source =
-            Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SkipsHashCheck = true, SourceCluster = SnapshotCluster };
+        RestoreRequest source = FromSnapshot with { SkipsHashCheck = true };
         Hosts[1].Write(RestoreFails, "");
         Assert.Equal("build-data", FailedPhase(await RestoreAsync(source)));
         string first = Hosts[0].Read(RestoreLog);
@@ -144,9 +146,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await BuildAsync(t => t with { KubernetesVersion = "v1.31.14", ImageTag = tag });
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
 
-        await RequireRefusedAsync(
-            expected,
-            fromSnapshot ? Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster } : Survivor);
+        await RequireRefusedAsync(expected, fromSnapshot ? FromSnapshot : Survivor);
     }
 
     [Fact]
@@ -155,8 +155,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
 
-        await RequireRefusedAsync(
-            "RestoreSourceUnidentified", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = "1" });
+        await RequireRefusedAsync("RestoreSourceUnidentified", FromSnapshot with { SourceCluster = "1" });
     }
 
     [Fact]
@@ -166,8 +165,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
         Directory.Delete(Cluster.StagingPath, recursive: true);
 
-        await RequireRefusedAsync(
-            "HostCaMismatch", Survivor with { SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster });
+        await RequireRefusedAsync("HostCaMismatch", FromSnapshot);
         Assert.False(Directory.Exists(Cluster.StagingPath));
     }
 
@@ -300,7 +298,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync(members: 3);
         EtcdTopology smaller = Cluster.Topology with { Members = [.. Cluster.Topology.Members.Take(2)] };
-        RestoreRequest request = new($"{smaller}") { Survivor = "infra0", Original = isEdited ? null : Cluster.Topology };
+        RestoreRequest request =
+            new(smaller.Members) { ClusterName = $"{smaller}", Survivor = "infra0", Original = isEdited ? null : Cluster.Topology };
         Hosts[2].Install("mv", $"case $* in *{MemberSteps.ManifestPath}*) exit 1 ;; esac; exec /usr/bin/mv \"$@\"");
         Hosts[0].Write(RestoreFails, "");
 
@@ -317,8 +316,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
-        RestoreRequest source =
-            Survivor with { Survivor = null, SnapshotPath = Cluster.StagingPath + ".db", SourceCluster = SnapshotCluster };
+        RestoreRequest source = FromSnapshot;
         Hosts[1].Write(RestoreFails, "");
         await RestoreAsync(source);
         File.Delete(Hosts[1][RestoreFails]);
