@@ -89,9 +89,11 @@ internal static class RestoreAdvice
             : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
     }
 
-    private static Proposal OnNewHosts(Advice advice) => Proposals.Manual(
-        "Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for each of "
-            + $"{Proposals.Names(advice.Facts.Topology.Members)}. See about_EtcdHa_DisasterRecovery.");
+    private static Proposal OnNewHosts(Advice advice) => Losing(
+        Proposals.Manual(
+            "Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for each of "
+                + $"{Proposals.Names(advice.Facts.Topology.Members)}. See about_EtcdHa_DisasterRecovery."),
+        "writes made since the backup");
 
     // If the only host that is left has no usable data, it can still take a backup's data.
     private static IEnumerable<Proposal> OfLastHost(Advice advice)
@@ -158,9 +160,7 @@ internal static class RestoreAdvice
                 return restore.If(EtcdActionCondition.DataIsUnwanted, "the writes to the separate clusters are saved or not needed");
             }
 
-            return facts.NeedsRollback
-                ? Losing(restore, $"{restore.DataLoss}, and the current data, which is saved as a snapshot")
-                : restore;
+            return facts.NeedsRollback ? restore.AlsoDiscarding("the current data, which is saved as a snapshot") : restore;
         }
     }
 

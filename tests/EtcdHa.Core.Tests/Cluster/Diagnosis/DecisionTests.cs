@@ -115,6 +115,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
         trace.Add(key.Item1);
         facts ??= ModelFacts.Of(state);
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
+        CheckQuestions(findings);
         var model = new ModelOperator(state, facts);
         bool isDone = !state.Hosts.Any(h => h.IsControlPlaneStopped) && state is
         {
@@ -147,6 +148,22 @@ public sealed class DecisionTests(ITestOutputHelper output)
         trace.AddRange(findings.Where(f => f.IsProblem)
             .Select(f => $"  ({f.Id} {f.Member}: {string.Join(" | ", f.Actions.Select(a => a.Condition))})"));
         throw new XunitException("there is no way out");
+    }
+
+    // Resuming a restore discards data, and may still come before abandoning it.
+    private static void CheckQuestions(IEnumerable<EtcdFinding> findings)
+    {
+        foreach (EtcdFinding finding in findings)
+        {
+            Assert.False(
+                finding.Actions.Any(action => action is { DataLoss.Length: > 0, Condition: EtcdActionCondition.None }),
+                $"rule 8: a step of {finding.Id} discards data without a condition");
+            IEnumerable<EtcdAction> later = finding.Actions.SkipWhile(action => action.DataLoss.Length == 0)
+                .Where(action => finding.Id != EtcdFindingId.RestoreUnfinished || action.Condition != EtcdActionCondition.ChangeIsUnwanted);
+            Assert.True(
+                later.All(action => action.DataLoss.Length > 0),
+                $"rule 8: a step of {finding.Id} discards data before a step that discards nothing");
+        }
     }
 
     private static void CheckGuard(ModelCluster state, ClusterFacts facts)

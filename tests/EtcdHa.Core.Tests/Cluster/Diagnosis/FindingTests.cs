@@ -158,7 +158,7 @@ public sealed class FindingTests
 
         Assert.Equal("Repair-EtcdMember", repair.Cmdlet);
         Assert.Equal(["infra2"], (string[])repair.Parameters["Member"]!);
-        Assert.NotEmpty(repair.DataLoss);
+        Wording.Mentions(repair.Description, "renamed");
     }
 
     [Fact]
@@ -200,7 +200,7 @@ public sealed class FindingTests
         EtcdAction first = ClusterStatus.Of(ModelFacts.Of(new([Up, Up, new(Role.Removed, Data.Empty, Pod.NoManifest)]))).NextSteps[0];
 
         Assert.Equal("Import-EtcdCluster", first.Cmdlet);
-        Assert.NotEmpty(first.DataLoss);
+        Wording.Mentions(first.Description, "overwrites edits");
     }
 
     [Fact]

@@ -15,9 +15,10 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     public bool Holds(EtcdActionCondition condition, bool hostsReturn) => condition switch
     {
         EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted or EtcdActionCondition.MaintenanceIsFinished => true,
+        EtcdActionCondition.NoNewerCopyExists => true,
         EtcdActionCondition.HostCanReturn => hostsReturn || model.Hosts.Any(h => h is { IsReachable: false, Pod: Pod.Running }),
         EtcdActionCondition.HostIsGone => !hostsReturn,
-        EtcdActionCondition.ProblemPersists => !model.Indexes.Any(IsStartableVoter),
+        EtcdActionCondition.ProblemPersists => !CanStartsHelp(),
         _ => false,
     };
 
@@ -65,6 +66,12 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         EtcdHaException? refusal = request.Refusal(facts);
         Require(refusal is null, $"the command is refused with {refusal?.Id}");
         Require(request.IsReady(facts), "the command would wait for a member or miss a host");
+    }
+
+    private bool CanStartsHelp()
+    {
+        int[] startable = [.. model.Indexes.Where(IsStartableVoter)];
+        return startable.Length > 0 && model.With(startable, h => h with { Pod = Pod.Running }).Live is not null;
     }
 
     private bool IsStartableVoter(int index)
@@ -223,8 +230,10 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     {
         int[] lost = Indexes(action.Parameters.GetValueOrDefault("LostMember"));
         int[] source = Indexes(action.Parameters.GetValueOrDefault("FromMember"));
-        Submit(new RestoreRequest(MembersAt(model.Indexes.Except(lost))) { OnlyMember = onlyMember }, action);
-        Require(model.Live is null && action.DataLoss.Length > 0, "the cluster has a quorum, or the data loss is not stated");
+        bool rollsBack = action.Parameters.ContainsKey("Rollback");
+        Submit(new RestoreRequest(MembersAt(model.Indexes.Except(lost))) { OnlyMember = onlyMember, RollsBack = rollsBack }, action);
+        Require(model.Live is null || (rollsBack && model.Live != Data.Own), "the cluster serves the newest data");
+        Require(action.DataLoss.Length > 0, "the data loss is not stated");
         Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
         Require(
             !HasNewest(model) || (source is [var survivor] && model.Hosts[survivor].Data == Data.Own),

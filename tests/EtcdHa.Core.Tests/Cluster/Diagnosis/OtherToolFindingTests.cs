@@ -28,7 +28,7 @@ public sealed class OtherToolFindingTests
 
         EtcdAction first = Steps(facts)[0];
 
-        Assert.Equal(("Restore-EtcdCluster", EtcdActionCondition.None), (first.Cmdlet, first.Condition));
+        Assert.Equal(("Restore-EtcdCluster", EtcdActionCondition.NoNewerCopyExists), (first.Cmdlet, first.Condition));
         Assert.Equal("/prod/backup.db", first.Parameters["SnapshotPath"]);
         Assert.Equal(first.Command, RecoveryOptions.Of(facts)[0].Command);
     }

@@ -19,7 +19,7 @@ public sealed class StackedRescueTests(OwnClusters clusters)
         using OperatorFolder folder = ImportAndBackUp(root);
 
         MemberData.WhileStopped(nodes.Hosts, "dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=32 conv=notrunc");
-        FollowAdvice(folder, EtcdFindingId.MemberDataLost, EtcdActionCondition.None);
+        FollowAdvice(folder, EtcdFindingId.MemberDataLost, EtcdActionCondition.NoNewerCopyExists);
         nodes.RequireIntact(nodes.Hosts[0]);
 
         string processes = nodes.Hosts[0].Processes();

@@ -79,7 +79,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
         LabHost[] hosts = [.. topology.Members.Where(member => Member.Length == 0 || member.Name == Member).Select(member => member.Host)];
         return Condition switch
         {
-            "None" or "MaintenanceIsFinished" => true,
+            "None" or "MaintenanceIsFinished" or "NoNewerCopyExists" => true,
             "SnapshotIsOfThisCluster" => backups.IsOwn(Command.Split("-SnapshotPath '")[1].Split('\'')[0]),
             "ChangedElsewhere" => !hosts.Contains(gone) && hosts.Any(host => now[host].HasData),
             "HostIsGone" => hosts.Contains(gone),
