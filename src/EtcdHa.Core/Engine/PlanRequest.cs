@@ -17,10 +17,8 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
     /// <summary>The manifests to edit instead of replace, by member name. Empty if the command applies the topology.</summary>
     public IReadOnlyDictionary<string, KeptManifest> Kept { get; init; } = new Dictionary<string, KeptManifest>();
 
-    /// <summary>
-    /// Whether the members are stacked. Only their manifests are then installed, because kubeadm owns the certificates and the kubelet.
-    /// </summary>
-    public bool IsStacked { get; init; }
+    /// <summary>Whether the hosts keep their certificates and their kubelet, for example because kubeadm owns them.</summary>
+    public bool OnlyManifests { get; init; }
 
     /// <param name="session">Null if the host's name is not needed.</param>
     public MemberTarget Target(EtcdMember member, HostSession? session = null)

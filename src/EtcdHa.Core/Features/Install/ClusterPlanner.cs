@@ -130,7 +130,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
     private HostAnswer? AnswerOf(HostSession session) => Inspected.FirstOrDefault(host => host.HostName == session.HostName)?.Answer;
 
-    private StagedPlan InspectStaging(PlanRequest request, DateTimeOffset now) => Only is null && !request.IsStacked
+    private StagedPlan InspectStaging(PlanRequest request, DateTimeOffset now) => Only is null && !request.OnlyManifests
         ? StagedPlan.Inspect(request.Topology, request.Members, request.StagingPath, now, request.Keys)
         : StagedPlan.Read(request.Topology, Only is FilesComponent ? request.Members : [], request.StagingPath);
 

@@ -11,7 +11,7 @@ internal abstract class HostComponent
     public static IReadOnlyList<HostComponent> All { get; } =
         [new KubeletComponent(), new FilesComponent(), new BackupTimerComponent(), new StaticPodComponent()];
 
-    private static IReadOnlyList<HostComponent> Stacked { get; } = [new StaticPodComponent { SkipsFileCheck = true }];
+    private static IReadOnlyList<HostComponent> Manifests { get; } = [new StaticPodComponent { SkipsFileCheck = true }];
 
     public abstract EtcdComponent Kind { get; }
 
@@ -24,7 +24,7 @@ internal abstract class HostComponent
     public virtual bool MayDisrupt => true;
 
     /// <summary>Returns the components that a complete installation has.</summary>
-    public static IReadOnlyList<HostComponent> Of(PlanRequest request) => request.IsStacked ? Stacked : All;
+    public static IReadOnlyList<HostComponent> Of(PlanRequest request) => request.OnlyManifests ? Manifests : All;
 
     /// <summary>Describes the changes that a host may need, for a plan.</summary>
     public abstract IEnumerable<string> Describe(MemberTarget target);

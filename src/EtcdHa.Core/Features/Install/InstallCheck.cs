@@ -39,7 +39,7 @@ internal sealed record InstallCheck
             await FinishChangesAsync(context, planned, members, cancellationToken);
         }
 
-        if (!planned.Request.IsStacked)
+        if (!planned.Request.OnlyManifests)
         {
             await CheckFilesAsync(context, planned, members, cancellationToken);
         }
@@ -83,7 +83,7 @@ internal sealed record InstallCheck
     private static Task FinishChangesAsync(
         ClusterContext context, PlanningResult planned, EtcdMember[] members, CancellationToken cancellationToken)
     {
-        if (!planned.Plan.IsEmpty && !planned.Request.IsStacked)
+        if (!planned.Plan.IsEmpty && !planned.Request.OnlyManifests)
         {
             CaKeyPlacement.Record(context.Topology, context.StagingPath, context.Events.Warning);
         }

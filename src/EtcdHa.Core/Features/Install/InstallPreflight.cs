@@ -18,7 +18,7 @@ internal static class InstallPreflight
     /// <returns>Null if no member is installed, or if the hosts are Kubernetes nodes, which have passed kubeadm's checks.</returns>
     public static PhaseAction? Of(
         ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null, bool pullsImage = false)
-        => request.Members.Count == 0 || request.IsStacked ? null
+        => request.Members.Count == 0 || request.OnlyManifests ? null
             : token => CheckHostsAsync(context, request, anyData, known, pullsImage, token);
 
     /// <summary>

@@ -95,7 +95,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
 
     private Phase InStagingFolder(string id, string description, bool isCertificate)
     {
-        bool isNeeded = Only is null && !request().IsStacked
+        bool isNeeded = Only is null && !request().OnlyManifests
             && _planned?.Staged.Steps.Any(step => step.IsCertificate == isCertificate) != false;
         return new Phase(id, description)
         {

@@ -44,7 +44,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <returns>This object.</returns>
     public async Task<ClusterMembership> KeepManifestAsync(EtcdMember before, bool isResumed, CancellationToken cancellationToken)
     {
-        _request = _request with { IsStacked = Topology.ManagedBy == EtcdManager.Kubeadm };
+        _request = _request with { OnlyManifests = Topology.ManagedBy == EtcdManager.Kubeadm };
         if (await KeptManifests.ForIdentityAsync(context, before, Member, _ => isResumed, cancellationToken) is { } kept)
         {
             _request = _request with { Kept = new Dictionary<string, KeptManifest> { [Member.Name] = kept } };

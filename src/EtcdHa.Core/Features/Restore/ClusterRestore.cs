@@ -363,7 +363,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     private PlanRequest Install(RestoreState state, EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-        => new(topology, members, context.StagingPath, new()) { Kept = state.Manifests, IsStacked = state.IsStacked };
+        => new(topology, members, context.StagingPath, new()) { Kept = state.Manifests, OnlyManifests = state.IsStacked };
 
     private Task ForEachAsync(
         RestoreState state, IEnumerable<EtcdMember> members, Func<HostSession, MemberTarget, DataRestorer, CancellationToken, Task> work,
