@@ -1,4 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -66,6 +68,24 @@ internal sealed class Advice(ClusterFacts facts)
             : proposal;
     }
 
+    // Returns what to do instead of a command that would issue certificates, or reject those of the peers' CA; otherwise null.
+    private string? WithSeparatePeerCa(ChangeRequest request)
+    {
+        if (facts.Topology.ManagedBy != EtcdManager.EtcdHa || !request.Targets.Any(member => member.HasSeparatePeerCa(facts.Topology)))
+        {
+            return null;
+        }
+
+        string? task = request.Operation switch
+        {
+            ClusterOperation.RenewCertificates or ClusterOperation.RotateCa
+                => "Issue the certificates with the tool that issued the old ones, and copy them to the hosts",
+            ClusterOperation.Install => $"Make the change in {MemberSteps.ManifestPath} yourself, on one host at a time",
+            _ => null,
+        };
+        return task is null ? null : $"EtcdHa cannot do this, because the peers have a separate CA. {task}. Then run: {facts.Refresh}";
+    }
+
     // Returns the proposal if it would not be refused. If it would be refused only because the workstation's files are out of date,
     // returns the command that updates them. If it is another tool's job, returns that tool's commands. Otherwise, returns null.
     private Proposal? Allowed(Proposal proposal)
@@ -82,7 +102,15 @@ internal sealed class Advice(ClusterFacts facts)
             };
         }
 
-        if (!IsPossible(proposal))
+        if (proposal is { Helps: true, Request: { } issuing } && WithSeparatePeerCa(issuing) is { } instructions)
+        {
+            return SafetyRules.OfOtherTool(facts, issuing) is null ? proposal.ByHand(instructions) : null;
+        }
+
+        // A restore may be the only way out, so it stays in the advice if the operator can meet its precondition.
+        string? preparation = proposal.Request is RestoreRequest ? RestoreAdvice.Preparation(OwnRefusal(proposal)) : null;
+        bool isPossible = preparation is null ? IsPossible(proposal) : proposal.Helps && proposal.Request!.IsReady(facts);
+        if (!isPossible)
         {
             return null;
         }
@@ -94,10 +122,10 @@ internal sealed class Advice(ClusterFacts facts)
 
         // A restore ignores a disagreement between the topology and the staging folder, because it generates a new token.
         bool isStale = facts.StagingError is not null && request.Operation is not ClusterOperation.Restore;
-        EtcdError? refusal = isStale ? EtcdError.LocalStateStale : request.Refusal(facts)?.Id;
+        EtcdError? refusal = isStale ? EtcdError.LocalStateStale : SafetyRules.Refusal(facts, request)?.Id;
         return refusal switch
         {
-            null => proposal,
+            null => preparation is null ? proposal : proposal.After($"{proposal.Description} {preparation}"),
             EtcdError.LocalStateStale or EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped => Allowed(Commands.Refresh()),
             _ => null,
         };

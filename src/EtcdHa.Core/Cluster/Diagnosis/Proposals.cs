@@ -147,7 +147,7 @@ internal sealed class Proposals(ClusterFacts facts)
     {
         Proposal copy = OnMembers(
             $"Copy the cluster's CA to {member}, whose host has another CA.", "Copy-EtcdMemberFiles", new(ReplaceFiles, [member]));
-        return copy.With("ReplaceCa", true) .Noting("The certificates on that host are replaced.");
+        return copy.With("ReplaceCa", true).Noting("The certificates on that host are replaced.");
     }
 
     /// <summary>Returns the command that prepares a host with another CA, and with data that the cluster does not use.</summary>
@@ -228,7 +228,7 @@ internal sealed class Proposals(ClusterFacts facts)
             },
         };
         restore = rollsBack ? restore.With("Rollback", true) : restore;
-        return lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray());
+        return WithRestoreSwitches(lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray()));
     }
 
     /// <summary>Returns the command that restores the cluster from the data of one member.</summary>
@@ -248,7 +248,7 @@ internal sealed class Proposals(ClusterFacts facts)
             .Discarding("writes made since the rollback", EtcdActionCondition.ChangeIsUnwanted, "you need the data from before the rollback")
             .When(Topology.Members.All(member => facts.CanChange(member) || lostMembers.Contains(member.Name)));
         undo = sourceCluster is null ? undo : undo.With(SourceCluster, sourceCluster);
-        return mayKeepRevision ? undo.With("AllowOldRevision", true) : undo;
+        return mayKeepRevision && RestoreRule.CanBumpRevision(Topology) ? KeepingRevision(undo) : undo;
     }
 
     /// <summary>Returns the command that restores a cluster of one member.</summary>
@@ -256,7 +256,7 @@ internal sealed class Proposals(ClusterFacts facts)
     public Proposal RestoreAlone(EtcdMember last, string? snapshotPath = null)
     {
         string source = snapshotPath is null ? "" : $" from the snapshot {Path.GetFileName(snapshotPath)}";
-        return new($"Restore {last}{source} as a cluster of one member, and add new members afterwards.", RestoreCmdlet)
+        Proposal restore = new($"Restore {last}{source} as a cluster of one member, and add new members afterwards.", RestoreCmdlet)
         {
             Members = snapshotPath is null ? [last] : [],
             Arguments =
@@ -272,6 +272,7 @@ internal sealed class Proposals(ClusterFacts facts)
                 SnapshotPath = snapshotPath,
             },
         };
+        return WithRestoreSwitches(restore);
     }
 
     /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>
@@ -297,10 +298,21 @@ internal sealed class Proposals(ClusterFacts facts)
         return facts.OwnerOf(host) == Ownership.Ours || facts.RoleOf(host) == HostRole.Member || isClusterUnknown;
     }
 
-    // The removal of the last member with the old version of an unfinished upgrade needs -FinishUpgrade.
-    private Proposal FinishingUpgrade(Proposal removal) => !UnfinishedRule.EndsRollback(facts, removal.Request!) ? removal
-        : removal.With("FinishUpgrade", true).Noting("The unfinished upgrade can then no longer be rolled back.") with
+    private static Proposal KeepingRevision(Proposal restore) => restore.With("AllowOldRevision", true).Noting(
+        "This etcd version cannot raise the revision, so Kubernetes keeps outdated objects until you restart all API servers, "
+            + "controllers and kubelets.") with
+    {
+        Request = (RestoreRequest)restore.Request! with { MayKeepRevision = true },
+    };
+
+    // The commands for a service have no switches, and state the consequence themselves.
+    private Proposal WithRestoreSwitches(Proposal restore) => FinishingUpgrade(
+        RestoreRule.CanBumpRevision(Topology) || Topology.ManagedBy == EtcdManager.Systemd ? restore : KeepingRevision(restore));
+
+    // Removing or restoring the last member with the old version of an unfinished upgrade needs -FinishUpgrade.
+    private Proposal FinishingUpgrade(Proposal change) => !UnfinishedRule.EndsRollback(facts, change.Request!) ? change
+        : change.With("FinishUpgrade", true).Noting("The unfinished upgrade can then no longer be rolled back.") with
         {
-            Request = removal.Request! with { MayFinishUpgrade = true },
+            Request = change.Request! with { MayFinishUpgrade = true },
         };
 }

@@ -32,6 +32,21 @@ internal static class RestoreAdvice
     /// <summary>Returns the hosts whose data can be the source of a restore.</summary>
     public static IEnumerable<InspectedHost> Survivors(ClusterFacts facts) => facts.OwnHosts.Where(facts.HasOwnData);
 
+    /// <summary>Returns what the operator must do about the refusal of a restore; null if there is none, or no such task.</summary>
+    public static string? Preparation(EtcdHaException? refusal)
+    {
+        string? task = refusal?.Id switch
+        {
+            EtcdError.SnapshotVersionTooNew => "set imageTag in the topology to the etcd version of the snapshot",
+            EtcdError.RestoreQuotaExceeded => $"increase {EtcdQuota.Flag} under extraArgs in the topology",
+            EtcdError.RestoreDiskTooSmall => "free up disk space",
+            EtcdError.EtcdToolUnavailable => "install the client of the container runtime",
+            EtcdError.RestoreCertificatesMissing => "copy the certificates, their keys and both CA files to the host",
+            _ => null,
+        };
+        return task is null ? null : $"First {task}. {Advice.AsEvidence(refusal!.Message)}.";
+    }
+
     private static Proposal? Prerequisite(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
@@ -52,14 +67,14 @@ internal static class RestoreAdvice
 
         // A restore needs a running kubelet, but that would start the member. A stacked member without data could start an empty cluster.
         bool MustNotStart(InspectedHost host)
-            => facts.HoldsLostData(host.Member) || (facts.Topology.ManagedBy == EtcdManager.Kubeadm && host.ClusterId is null);
+            => facts.HoldsLostData(host.Member) || (RestoreRule.IsInPlace(facts.Topology) && host.ClusterId is null);
         if (facts.OwnHosts.FirstOrDefault(h => h.Etcd is { IsKubeletRunning: false, Manifest: not null } && MustNotStart(h)) is { } held)
         {
             return Proposals.StartKubeletWithoutEtcd(held.Member);
         }
 
         EtcdMember[] idle = [.. facts.OwnHosts.Where(h => !h.Etcd.IsKubeletRunning && facts.CanChange(h.Member)).Select(h => h.Member)];
-        if (facts.Topology.ManagedBy == EtcdManager.Kubeadm && idle.Length > 0)
+        if (RestoreRule.IsInPlace(facts.Topology) && idle.Length > 0)
         {
             return Proposals.Manual(
                 ShellSteps.Step($"A restore needs the kubelet. On {Proposals.Names(idle)}, run:", "systemctl start kubelet"), idle);
@@ -226,11 +241,20 @@ internal static class RestoreAdvice
             .OrderByDescending(b => history.RankOf(b.Copy)).Take(1).Select(b => b.Restore);
     }
 
-    private static Proposal OfMember(Advice advice, EtcdMember survivor) => Losing(
-        advice.Commands.RestoreFrom(survivor),
-        !advice.Facts.UidKeys.ContainsKey(survivor) && IsDoubtful(advice.Facts, advice.Facts.HostOf(survivor)!)
-            ? "possibly all data, because the member's database cannot be read"
-            : "writes that had not reached this member");
+    private static Proposal OfMember(Advice advice, EtcdMember survivor)
+    {
+        // etcd also panics on a damaged write-ahead log, which the restore does not use.
+        InspectedHost? unhealthy = advice.Facts.UidKeys.ContainsKey(survivor) ? null : advice.Facts.HostOf(survivor);
+        string loss = unhealthy switch
+        {
+            { Position: null } => "possibly all data, because the member's database cannot be read",
+            { IsDamaged: true, Position: { } position } => string.Create(
+                CultureInfo.InvariantCulture,
+                $"writes after revision {position.Revision}; the restore verifies the member's database before it replaces any data"),
+            _ => "writes that had not reached this member",
+        };
+        return Losing(advice.Commands.RestoreFrom(survivor), loss);
+    }
 
     private static Proposal Losing(Proposal restore, string data)
         => restore.Discarding(data, EtcdActionCondition.NoNewerCopyExists, "you have no newer copy of the data");

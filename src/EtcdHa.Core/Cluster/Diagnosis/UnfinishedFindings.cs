@@ -44,7 +44,7 @@ internal static class UnfinishedFindings
 
         // Running the restore again with the same source resumes it. Until it has replaced data, it may have been abandoned long ago, and
         // the source that loses the least comes first.
-        bool hasReplacedData = marked.Any(h => RestoreRule.IsRestored(facts.Topology, h));
+        bool hasReplacedData = marked.Any(h => h.IsRestoredBy(h.Restore));
         IEnumerable<Proposal> restores = RestoreAdvice.Of(advice).OrderByDescending(
             p => hasReplacedData && p.Arguments.Any(a => a.Value is string value && (value == source || value == snapshot)));
         yield return advice.Finding(

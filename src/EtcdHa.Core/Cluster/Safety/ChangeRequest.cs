@@ -12,8 +12,8 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
 {
     /// <summary>
-    /// -FinishUpgrade: allows removing or replacing the last member with the old version of an unfinished upgrade. The upgrade can then no
-    /// longer be rolled back.
+    /// -FinishUpgrade: allows removing, replacing or restoring the last member with the old version of an unfinished upgrade. The upgrade
+    /// can then no longer be rolled back.
     /// </summary>
     public bool MayFinishUpgrade { get; init; }
 

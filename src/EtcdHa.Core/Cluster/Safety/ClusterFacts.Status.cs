@@ -173,16 +173,7 @@ internal sealed partial record ClusterFacts
         => Quorum.Members.All(m => m.IsLearner || m.Member?.Name == member.Name || m.ServingState == EtcdServingState.Serving);
 
     /// <summary>Checks whether etcd panics on the member's data.</summary>
-    public bool IsDamaged(EtcdMember member)
-    {
-        if (HostOf(member) is not { } host)
-        {
-            return false;
-        }
-
-        return EtcdLog.ReportsDamage(host.Log)
-            || (host is { Restore.WasDamaged: true, IsInstalled: false } && !RestoreRule.IsRestored(Topology, host));
-    }
+    public bool IsDamaged(EtcdMember member) => HostOf(member)?.IsDamaged == true;
 
     public bool IsForeign(EtcdMember member) => HostOf(member) is { } host && RoleOf(host) == HostRole.Foreign;
 

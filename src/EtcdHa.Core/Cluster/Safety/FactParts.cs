@@ -17,7 +17,7 @@ internal enum FactParts
 
     UidKeys = 1 << 3,
 
-    /// <summary>The free disk space of each host.</summary>
+    /// <summary>The free disk space of each host, and the size of an unfinished restore's files.</summary>
     DiskSpace = 1 << 4,
 
     /// <summary>The manifest's certificate files and the lock of each host, and the log and database of each unhealthy member.</summary>
@@ -37,7 +37,7 @@ internal enum FactParts
     /// <summary>The kubelet and the container runtimes of each host.</summary>
     Kubelet = 1 << 10,
 
-    /// <summary>Whether etcd's log on each host shows damaged data, and the size of an unfinished restore's files.</summary>
+    /// <summary>Whether etcd's log on each host shows damaged data.</summary>
     Restore = 1 << 11,
 
     /// <summary>The operating system, image digest and file checks of each host, and the changes that an installation would make.</summary>

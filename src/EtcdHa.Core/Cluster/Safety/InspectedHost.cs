@@ -63,8 +63,12 @@ internal sealed partial record InspectedHost(
     /// <summary>The size of the files that an unfinished restore has written, in bytes. Another attempt replaces them.</summary>
     public long RestoreBytes { get; init; }
 
-    /// <summary>Whether etcd's log shows that etcd panics on the data.</summary>
+    /// <summary>Whether etcd's log shows that etcd panics on the data. A restore reads this instead of <see cref="Log"/>.</summary>
     public bool LogsDamage { get; init; }
+
+    /// <summary>Whether etcd panics on the data. The kubelet deletes the log of a member that a restore has stopped.</summary>
+    public bool IsDamaged => LogsDamage || EtcdLog.ReportsDamage(Log)
+        || (Restore is { WasDamaged: true } && !Etcd.MayRun && !IsRestoredBy(Restore));
 
     /// <summary>Whether a restore has stopped the Kubernetes components of a stacked member's node.</summary>
     public bool IsControlPlaneStopped { get; init; }
@@ -94,6 +98,9 @@ internal sealed partial record InspectedHost(
 
     /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
     public DataPosition? Position { get; init; }
+
+    /// <summary>The bytes that count toward the quota. Read only for an unhealthy member or a survivor; null if unknown.</summary>
+    public long? UsedBytes { get; init; }
 
     /// <summary>Whether the database has the cluster's UID key. Read only for an unhealthy member; null if unknown.</summary>
     public bool? HasUidKey { get; init; }
@@ -136,6 +143,10 @@ internal sealed partial record InspectedHost(
     /// <summary>The etcd version in the manifest; null unless the member is running or was stopped with Stop-EtcdMember.</summary>
     public Version? Version => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
 
+    /// <summary>Checks whether a restore has put the host's data in place.</summary>
+    /// <param name="restore">The restore's record on any host; null if there is none.</param>
+    public bool IsRestoredBy(RestoreRecord? restore) => ClusterId is not null && ClusterId == restore?.ClusterId;
+
     public OperationRecord? Recorded(OperationKind kind) => Operations.FirstOrDefault(record => record.Kind == kind);
 
     public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
@@ -152,7 +163,7 @@ internal sealed partial record InspectedHost(
         HostQuery<ScheduledBackups?> timer = If(FactParts.BackupSchedule, ScheduledBackups.Query(topology, member));
         HostQuery<KubeletFacts?> kubelet = If(FactParts.Kubelet, KubeletFacts.Query);
         HostQuery<IReadOnlyList<string>?> files = If(FactParts.Files, RemovalPaths.Of(topology, member).ExistingQuery);
-        HostQuery<long> restoreBytes = If(FactParts.Restore, RestoreRecord.SizeQuery(topology));
+        HostQuery<long> restoreBytes = If(FactParts.DiskSpace, RestoreRecord.SizeQuery(topology));
         HostQuery<bool> damage = If(FactParts.Restore, EtcdLog.DamageQuery(topology, member));
         HostQuery<EtcdUnit?> unit = topology.ManagedBy == EtcdManager.Systemd ? EtcdUnit.Query(etcd) : new("", _ => null);
         HostQuery<bool> isStacked = topology.ManagedBy == EtcdManager.Kubeadm

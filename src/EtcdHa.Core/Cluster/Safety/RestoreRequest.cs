@@ -1,4 +1,9 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
@@ -8,6 +13,9 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <param name="Targets">The members that are not named as lost.</param>
 internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Restore, Targets)
 {
+    // etcd preallocates two files of 64 MB for its write-ahead log.
+    private const long LogBytes = 128 << 20;
+
     /// <summary>The cluster name that the operator typed to confirm the restore.</summary>
     public string ClusterName { get; init; } = "";
 
@@ -60,7 +68,34 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
         EtcdMember[] restored = RestoredMembers(facts.Topology);
-        return facts.HostRefusal(restored, NextStartRule.WithNewManifest) ?? NodeRefusal(facts, restored.Where(IsTarget));
+        return facts.HostRefusal(restored, NextStartRule.WithNewManifest)
+            ?? NodeRefusal(facts, restored.Where(IsTarget))
+            ?? DataRefusal(facts);
+    }
+
+    /// <summary>
+    /// Checks the survivor's data, the etcd version, the certificates, the quota, the restore tool and the disk space. What the facts lack
+    /// is not checked, so the procedure calls this again when it has read the source and all parts of the hosts.
+    /// </summary>
+    public EtcdHaException? DataRefusal(ClusterFacts facts)
+    {
+        EtcdSnapshot? snapshot = facts.Snapshots.FirstOrDefault(saved => saved.Content.Path == SnapshotPath)?.Content;
+        InspectedHost[] hosts = [.. RestoredMembers(facts.Topology).Where(IsTarget).Select(facts.HostOf).OfType<InspectedHost>()];
+        InspectedHost? survivor = hosts.FirstOrDefault(host => host.Member.Name == Survivor);
+        if (survivor is { ClusterId: null } && !(survivor.Restore is { HasFile: true } kept && kept.SourceId == Survivor))
+        {
+            return new EtcdClusterException(EtcdError.SurvivorDataMissing, Survivor) { Subject = survivor.Member };
+        }
+
+        // All members are pending until the survivor is restored, because its data can still change.
+        RestoreRecord? resumed = hosts.Select(host => host.Restore).OfType<RestoreRecord>().FirstOrDefault(HasSameSource);
+        bool isSurvivorPending = survivor?.IsRestoredBy(resumed) == false;
+        long? size = snapshot?.DatabaseSize ?? (isSurvivorPending ? UsedBytes(facts, survivor!) : null);
+        return VersionRefusal(facts.Topology, snapshot) ?? hosts.Where(host => isSurvivorPending || !host.IsRestoredBy(resumed))
+            .Select(host => HostRefusal(facts.Topology, host, size ?? 0)).FirstOrDefault(refusal => refusal is not null);
+
+        bool HasSameSource(RestoreRecord record)
+            => (Survivor ?? snapshot?.Sha256) is { } source ? record.SourceId == source : record.IsOfSnapshot;
     }
 
     public override bool IsReady(ClusterFacts facts)
@@ -69,5 +104,69 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         bool hasQuorum = facts.RespondingClusterId is not null;
         return facts.Staged.Ca is not null && hasHosts
             && (RollsBack || RestoreRule.Refusal(facts.Topology, hasQuorum, RestoreRule.Intact(facts)) is null);
+    }
+
+    private static long? UsedBytes(ClusterFacts facts, InspectedHost host) => host.UsedBytes ?? facts.View.Find(host.Member)?.Health?.DbSize;
+
+    private static EtcdClusterException? VersionRefusal(EtcdTopology topology, EtcdSnapshot? snapshot)
+    {
+        Version? version = EtcdImage.VersionIn(EtcdImage.For(topology));
+        int? minor = EtcdImage.MinorOf(snapshot?.StorageVersion ?? snapshot?.ClusterVersion);
+        return minor > version?.Minor
+            ? new(EtcdError.SnapshotVersionTooNew, snapshot!.Path, $"3.{minor}", version) { Subject = snapshot }
+            : null;
+    }
+
+    // A stacked node is checked by NodeRefusal, and by kubeadm.
+    private static EtcdHaException? InPlaceRefusal(EtcdTopology topology, InspectedHost host)
+    {
+        if (topology.ManagedBy != EtcdManager.EtcdHa || !RestoreRule.IsInPlace(topology))
+        {
+            return null;
+        }
+
+        string[] missing = [.. new[] { KubeadmCertificates.CaName, KubeadmCertificates.ServerName, KubeadmCertificates.PeerName }
+            .Where(name => !host.Certificates.ContainsKey(name)).Select(name => host.Member.PathOf(topology, name + ".crt"))];
+        if (missing.Length > 0)
+        {
+            return new EtcdHostException(EtcdError.RestoreCertificatesMissing, host.HostName, string.Join(", ", missing.Distinct()))
+            {
+                Subject = host.Member,
+            };
+        }
+
+        return host.Etcd.IsKubeletRunning ? null
+            : new EtcdHostException(EtcdError.NodeKubeletStopped, host.HostName) { Subject = host.Member };
+    }
+
+    private EtcdHaException? HostRefusal(EtcdTopology topology, InspectedHost host, long size)
+    {
+        // The restore keeps a higher quota in the member's manifest. A manifest that it has moved away has passed this check.
+        long quota = EtcdQuota.Of(topology, host.Member);
+        long kept = host.Etcd.NextStart is { } settings ? EtcdQuota.Parse(settings[EtcdQuota.Flag]) : 0;
+        bool isManifestMoved = host is { Restore: not null, IsInstalled: false };
+        if (size >= Math.Max(quota, kept) && !isManifestMoved)
+        {
+            return new EtcdClusterException(EtcdError.RestoreQuotaExceeded, host.Member, size, quota) { Subject = host.Member };
+        }
+
+        // The survivor's snapshot is a hard link to its database.
+        long needed = ((host.Member.Name == Survivor ? 1 : 2) * size) + LogBytes;
+        return InPlaceRefusal(topology, host)
+            ?? ToolRefusal(topology, host)
+            ?? RestoreRule.SpaceRefusal(host.HostName, topology.DataDirectory, needed, host.FreeBytes + host.RestoreBytes);
+    }
+
+    // Checks what is known about the restore tool without running it.
+    private EtcdHostException? ToolRefusal(EtcdTopology topology, InspectedHost host)
+    {
+        if (host.Kubelet is { } kubelet && EtcdTools.Refusal(kubelet, EtcdImage.For(topology), host.HostName, host.Member) is { } refusal)
+        {
+            return refusal;
+        }
+
+        string tool = ShellSteps.IsEtcdBefore(topology, new(3, 5)) ? "etcdctl" : "etcdutl";
+        return MayKeepRevision || RestoreRule.CanBumpRevision(topology) ? null
+            : new(EtcdError.RevisionBumpUnsupported, host.HostName, tool) { Subject = host.Member };
     }
 }

@@ -1,4 +1,6 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -26,14 +28,14 @@ internal static class RestoreRule
                 return false;
             }
 
-            return IsRestored(topology, host)
+            return host.IsRestoredBy(host.Restore)
                 ? host is { Restore.HasStarted: true, IsInstalled: true }
                 : host is not { Restore.WasDamaged: true, IsInstalled: false };
         }
     }
 
     /// <summary>Returns the cluster's hosts on whose data etcd does not panic.</summary>
-    public static IEnumerable<InspectedHost> Intact(ClusterFacts facts) => facts.OwnHosts.Where(host => !facts.IsDamaged(host.Member));
+    public static IEnumerable<InspectedHost> Intact(ClusterFacts facts) => facts.OwnHosts.Where(host => !host.IsDamaged);
 
     /// <summary>Returns an error if the cluster has a quorum, or could regain it without a restore; otherwise null.</summary>
     /// <param name="intact">The hosts whose data the restore would replace, except those on whose data etcd panics.</param>
@@ -51,7 +53,16 @@ internal static class RestoreRule
             : null;
     }
 
-    /// <summary>Checks whether an unfinished restore has put the host's data in place.</summary>
-    public static bool IsRestored(EtcdTopology topology, InspectedHost host) => host is { Etcd.DataIds: { } ids, Restore: { } restore }
-        && ids.ClusterId == EtcdIds.ClusterId(topology with { InitialClusterToken = restore.Token, ClusterId = null });
+    /// <summary>Checks whether the topology's restore tool has --bump-revision. An unknown version is assumed to have it.</summary>
+    public static bool CanBumpRevision(EtcdTopology topology) => EtcdImage.VersionIn(EtcdImage.For(topology))
+        is not ({ Major: 3, Minor: < 4 } or { Major: 3, Minor: 4, Build: < 27 } or { Major: 3, Minor: 5, Build: < 10 });
+
+    /// <summary>Checks whether a restore installs only the manifests, because EtcdHa cannot issue the members' certificates.</summary>
+    public static bool IsInPlace(EtcdTopology topology)
+        => topology.ManagedBy == EtcdManager.Kubeadm || topology.Members.Any(member => member.HasSeparatePeerCa(topology));
+
+    /// <summary>Returns an error if a folder has too little free space; null if it has enough, or if that is unknown.</summary>
+    public static EtcdHostException? SpaceRefusal(string host, string path, long needed, long? free) => free < needed
+        ? new(EtcdError.RestoreDiskTooSmall, host, path, EtcdHealthText.Size(needed), EtcdHealthText.Size(free.Value))
+        : null;
 }

@@ -132,7 +132,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             : request.SnapshotPath ?? "the snapshot";
         long bump = RestoreRevisions.After(0, facts.Now).First;
         string tool = IsEtcdBefore(Topology, new(3, 5)) ? ShellSteps.Etcdctl(Topology) : "etcdutl";
-        bool canBump = !IsEtcdBefore(Topology, new(3, 4, 27));
+        bool canBump = RestoreRule.CanBumpRevision(Topology);
         string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId}"
             + (canBump ? $" --bump-revision {bump} --mark-compacted" : "") + (request.Survivor is null ? "" : " --skip-hash-check");
         return Steps(

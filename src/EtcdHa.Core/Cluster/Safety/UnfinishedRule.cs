@@ -47,6 +47,12 @@ internal static class UnfinishedRule
     /// </summary>
     public static bool EndsRollback(ClusterFacts facts, ChangeRequest request)
     {
+        // A restore keeps the image of each member that another tool manages.
+        if (request.Operation is Restore && facts.Topology.ManagedBy != EtcdManager.EtcdHa)
+        {
+            return false;
+        }
+
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
         bool KeepsOldVersion(InspectedHost host) => !request.IsTarget(host.Member) && host.Version is { } version && version != desired;
         return IsUpgrading(facts) && !facts.Members.Any(KeepsOldVersion);
@@ -96,7 +102,7 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfUpgrade(ClusterFacts facts, ChangeRequest request)
     {
-        if (request.Operation is Upgrade or Restore or RenewCertificates or ConfigureClients or ScheduleBackups || !IsUpgrading(facts))
+        if (request.Operation is Upgrade or RenewCertificates or ConfigureClients or ScheduleBackups || !IsUpgrading(facts))
         {
             return null;
         }
@@ -111,13 +117,15 @@ internal static class UnfinishedRule
 
         bool isDowngrade = facts.Members.Any(h => h.Recorded(OperationKind.Upgrade) is UpgradeRecord { IsDowngrade: true });
         string change = isDowngrade ? "downgrade" : "upgrade";
-        if (request.Operation is not (RemoveMember or RepairMember))
+        if (request.Operation is not (RemoveMember or RepairMember or Restore))
         {
             return Unfinished(facts, change, OperationKind.Upgrade);
         }
 
-        const string Hint = "If the last member with the old etcd version is lost, repeat this command with -FinishUpgrade. ";
-        return !EndsRollback(facts, request) || request.MayFinishUpgrade ? null : Unfinished(facts, change, OperationKind.Upgrade, Hint);
+        string hint = request.Operation is Restore
+            ? "A restore installs the topology's etcd version on all members. To accept that, repeat this command with -FinishUpgrade. "
+            : "If the last member with the old etcd version is lost, repeat this command with -FinishUpgrade. ";
+        return !EndsRollback(facts, request) || request.MayFinishUpgrade ? null : Unfinished(facts, change, OperationKind.Upgrade, hint);
     }
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)

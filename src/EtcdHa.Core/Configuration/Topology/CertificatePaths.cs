@@ -55,6 +55,10 @@ internal static class CertificatePaths
         return key != file && member.PathOf(topology, key) == member.PathOf(topology, file);
     }
 
+    /// <summary>Checks whether the peers trust another CA file than the clients. EtcdHa then issues no certificate.</summary>
+    public static bool HasSeparatePeerCa(this EtcdMember member, EtcdTopology topology)
+        => member.ExtraValue(topology, PeerCaFlag) is { } peerCa && peerCa != member.PathOf(topology, Ca);
+
     /// <summary>Throws if new certificates and keys would overwrite each other, or if the peers trust another CA file.</summary>
     /// <exception cref="EtcdCertificateException"><c>CertificateLayoutUnsupported</c>.</exception>
     public static void RequireIssuable(this EtcdMember member, EtcdTopology topology)
@@ -75,7 +79,7 @@ internal static class CertificatePaths
             throw Unsupported("key-file", "peer-key-file");
         }
 
-        if (member.ExtraValue(topology, PeerCaFlag) is { } peerCa && peerCa != member.PathOf(topology, Ca))
+        if (member.HasSeparatePeerCa(topology))
         {
             throw Unsupported(Flags[Ca], PeerCaFlag);
         }

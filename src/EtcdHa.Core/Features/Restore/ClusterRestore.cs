@@ -75,8 +75,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await ForEachAsync(
             state, state.Pending,
             (_, target, restorer, token) => restorer.MarkAsync(
-                RestoreInspector.IdOf(state.Source, state.Desired), revisions, RestoreState.IsDamaged(state.Hosts[target.Member.Name]),
-                token),
+                RestoreInspector.IdOf(state.Source, state.Desired), revisions, state.Hosts[target.Member.Name].IsDamaged, token),
             cancellationToken);
 
         // The record of the old ID identifies a host that misses the restore.
@@ -188,6 +187,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         EtcdTopology desired = state.Desired;
         await ForEachAsync(state, state.Members, (_, _, restorer, token) => restorer.MarkStartedAsync(token), cancellationToken);
+        if (state.EndsUpgrade)
+        {
+            await OperationRecord.EndAsync(context.Hosts, OperationKind.Upgrade, cancellationToken);
+        }
+
         TopologyStore.WriteStaged(desired, context.StagingPath);
         EtcdMember[] changed =
             [.. state.Dropped, .. desired.Members.Where((m, i) => i == 0 || request.Original?.Members.Contains(m) == false)];
@@ -333,6 +337,14 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreState now = state with { Hosts = await Inspector.ObserveHostsAsync(cancellationToken) };
+        if (request.RollsBack && await Checks.ObserveQuorumAsync(now, cancellationToken) is { HasQuorum: true })
+        {
+            // The operator has allowed replacing a running cluster, but its data must be saved first.
+            await quorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
+            await SaveUndoSnapshotAsync(cancellationToken);
+            return;
+        }
+
         await Checks.RequireQuorumLostAsync(now, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).Etcd
             is { Own.Count: > 0 } or { IsKubeletRunning: true, Manifest: not null })];
@@ -363,7 +375,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     private PlanRequest Install(RestoreState state, EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-        => new(topology, members, context.StagingPath, new()) { Kept = state.Manifests, OnlyManifests = state.IsStacked };
+        => new(topology, members, context.StagingPath, new()) { Kept = state.Manifests, OnlyManifests = state.IsInPlace };
 
     private Task ForEachAsync(
         RestoreState state, IEnumerable<EtcdMember> members, Func<HostSession, MemberTarget, DataRestorer, CancellationToken, Task> work,

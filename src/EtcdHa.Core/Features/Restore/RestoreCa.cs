@@ -31,8 +31,8 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
             return new(StagedCa.RequireImportable(certificate, key, now), (certificate, key));
         }
 
-        // A survivor, a running cluster and stacked members keep their certificates, so a new CA is never the right choice for them.
-        bool keepsCertificates = request.SnapshotPath is null || request.RollsBack || context.Topology.ManagedBy == EtcdManager.Kubeadm;
+        // A survivor, a running cluster and a restore in place keep the certificates, so a new CA is never the right choice for them.
+        bool keepsCertificates = request.SnapshotPath is null || request.RollsBack || RestoreRule.IsInPlace(context.Topology);
         return new(isStaged || keepsCertificates ? folder.Ca.ReadPair(now).CertificatePem : null, null);
     }
 

@@ -79,11 +79,10 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         {
             NewestKnownRevision = _newestKnown.Value,
             OldHosts = oldHosts,
-            IsLive = request.RollsBack && state.Pending.Length > 0
-                && await checks.ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true },
+            Running = request.RollsBack && state.Pending.Length > 0 ? await checks.FindRunningAsync(state, cancellationToken) : null,
             WithoutCertificates = state switch
             {
-                { IsStacked: true } => [],
+                { IsInPlace: true } => [],
                 { Ca.IsStaged: true } => await CertificateReissue.FindAsync(context.With(state.Desired), state.Members, cancellationToken),
                 _ => state.Members,
             },
@@ -125,7 +124,11 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, restoreRecords[0].Token, uid) };
         bool hasRun = restoreRecords.Any(r => r.HasStarted)
             || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.RecordOf(m) is null);
-        return hasRun && resumed.Pending.Length > 0 ? null : resumed;
+
+        // A member that has been replaced since has another ID than the restore would verify.
+        bool hasNewMember = resumed.Members.Any(
+            m => DataOwnership.Of(resumed.Desired, m, resumed.Hosts[m.Name].Data).Owner == EtcdDataOwner.ThisCluster);
+        return hasNewMember || (hasRun && resumed.Pending.Length > 0) ? null : resumed;
     }
 
     private RestoreCa RequireValidRequest()

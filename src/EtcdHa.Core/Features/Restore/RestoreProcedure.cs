@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
@@ -120,7 +121,11 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             new("update-topology", "Record the restored cluster's members, initial-cluster-token and ID in the topology")
             {
                 Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
-                Pending = Change.OnWorkstation("update the topology"),
+                Pending =
+                [
+                    .. Change.OnWorkstation("update the topology"),
+                    .. Change.On(state.EndsUpgrade ? state.Members : [], "delete the record of the unfinished upgrade"),
+                ],
                 Apply = async token =>
                 {
                     restored = await Restore.RecordAsync(state, token);
@@ -160,7 +165,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         ])
         {
             Preflight = Restore.Preflight(state),
-            Notes = pending.Length == 0 ? [] : Notes(state),
+            Notes = [.. VersionNotes(state), .. pending.Length == 0 ? [] : Notes(state)],
             DataLoss = pending.Length == 0 ? null : DataLoss(state),
             Downtime = state.IsLive ? "the cluster is unavailable from the stop of the members until they have started again." : null,
             Lock = state.Dropped.Count == 0 ? null
@@ -221,6 +226,29 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         return revision is null
             ? $"all writes that had not reached {state.Source.Survivor}."
             : $"all writes after revision {revision}{newest}.";
+    }
+
+    private static IEnumerable<string> VersionNotes(RestoreState state)
+    {
+        IGrouping<(Version? Before, Version? After), EtcdMember>[] changes =
+            [.. state.Members.GroupBy(state.VersionsOf).Where(same => same.Key.Before is not null && same.Key.Before != same.Key.After)];
+        foreach (IGrouping<(Version? Before, Version? After), EtcdMember> same in changes)
+        {
+            yield return $"Version: etcd on {string.Join(", ", same)} changes from {same.Key.Before} to the topology's version, "
+                + $"{same.Key.After?.ToString() ?? "which is unknown"}.";
+        }
+
+        // Hosts without a manifest do not show which version they had.
+        int? written = EtcdImage.MinorOf(state.Source.Content?.StorageVersion ?? state.Source.Content?.ClusterVersion);
+        if (changes.Length == 0 && state.Members.Min(member => state.VersionsOf(member).After) is { } after && after.Minor > written)
+        {
+            yield return $"Version: the snapshot was written by etcd 3.{written}, and the restored cluster runs etcd {after}.";
+        }
+
+        if (state.EndsUpgrade)
+        {
+            yield return "Upgrade: the restore ends the unfinished upgrade, which can then no longer be rolled back.";
+        }
     }
 
     private string[] Notes(RestoreState state)

@@ -1,6 +1,8 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Features.Restore;
@@ -12,8 +14,10 @@ namespace EtcdHa.Core.Features.Restore;
 internal sealed record RestoreState(
     EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, InspectedHost> Hosts)
 {
-    /// <summary>Whether the restore rolls back a cluster that has a quorum.</summary>
-    public bool IsLive { get; init; }
+    /// <summary>The cluster that the restore rolls back; null unless it has a quorum.</summary>
+    public EtcdQuorum? Running { get; init; }
+
+    public bool IsLive => Running is not null;
 
     /// <summary>The size of the database to restore, in bytes; 0 if it is unknown.</summary>
     public long DatabaseSize { get; init; }
@@ -34,8 +38,14 @@ internal sealed record RestoreState(
 
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
 
-    /// <summary>Whether the restore is in place, on the control plane nodes of kubeadm.</summary>
+    /// <summary>Whether the restore is on the control plane nodes of kubeadm.</summary>
     public bool IsStacked => Desired.ManagedBy == EtcdManager.Kubeadm;
+
+    /// <inheritdoc cref="RestoreRule.IsInPlace"/>
+    public bool IsInPlace => RestoreRule.IsInPlace(Desired);
+
+    /// <summary>Whether a host has the record of an upgrade, which the restore ends.</summary>
+    public bool EndsUpgrade => Hosts.Values.Any(host => host.Recorded(OperationKind.Upgrade) is not null);
 
     /// <summary>The members whose hosts can be reached.</summary>
     public EtcdMember[] Members => [.. Desired.Members.Where(m => Hosts.ContainsKey(m.Name))];
@@ -55,16 +65,22 @@ internal sealed record RestoreState(
 
     private bool IsSurvivorPending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor);
 
+    /// <summary>Returns the etcd version in a member's manifest, and the version after the restore. Each is null if unknown.</summary>
+    public (Version? Before, Version? After) VersionsOf(EtcdMember member)
+    {
+        KeptManifest? manifest = Manifests.GetValueOrDefault(member.Name);
+        Version? kept = manifest is not null && ManifestDifference.ImageOf(manifest.Text) is { } image ? EtcdImage.VersionIn(image) : null;
+        Version? after = IsStacked && manifest is not null ? kept : EtcdImage.VersionIn(EtcdImage.For(Desired));
+        return (kept ?? Hosts[member.Name].Etcd.ManifestVersion, after);
+    }
+
     /// <summary>Returns the quota in a member's kept manifest, in bytes; null if no manifest is kept.</summary>
     public long? KeptQuota(EtcdMember member) => Manifests.TryGetValue(member.Name, out KeptManifest? kept)
         ? EtcdQuota.Parse(EtcdPod.Parse(kept.Text)?.Settings.GetValueOrDefault(EtcdQuota.Flag))
         : null;
 
-    /// <summary>Checks whether etcd panics on a host's data. The log that shows this is deleted when the member stops.</summary>
-    public static bool IsDamaged(InspectedHost host) => host.LogsDamage || host is { Restore.WasDamaged: true, Etcd.Own.Count: 0 };
-
     public bool IsRestored(EtcdMember member)
-        => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
+        => Hosts[member.Name].IsRestoredBy(Members.Select(RecordOf).FirstOrDefault(record => record is not null));
 
     /// <summary>Returns this restore's record on a member's host; null if the host has none, or has that of another restore.</summary>
     public RestoreRecord? RecordOf(EtcdMember member)

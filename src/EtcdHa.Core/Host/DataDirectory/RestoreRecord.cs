@@ -17,6 +17,14 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
     /// <summary>Whether etcd panicked on the old data. The kubelet deletes the log that shows this when the member is stopped.</summary>
     public bool WasDamaged { get; init; }
 
+    /// <summary>The snapshot's SHA-256, or the surviving member's name.</summary>
+    public string SourceId => Source.Split(' ')[0];
+
+    public bool IsOfSnapshot => SourceId.Length == 64 && SourceId.All(char.IsAsciiHexDigit);
+
+    /// <summary>The ID of the restored cluster; null if the record is invalid.</summary>
+    public string? ClusterId => Source.Split(' ') is [_, "for", var id, ..] ? id : null;
+
     /// <summary>
     /// The folder in which a restore builds the new data. It is inside the data directory, so that a rename can move the data into place.
     /// </summary>

@@ -28,10 +28,16 @@ internal sealed record EtcdTools(string Image, string Command)
         return tool?.Run is { } run ? new(image, run) : null;
     }
 
+    /// <summary>Returns an error if no tool on the host can run a container; otherwise null.</summary>
+    public static EtcdHostException? Refusal(KubeletFacts facts, string image, string hostName, EtcdMember member)
+    {
+        string names = string.Join(", ", ImageTool.Names.Except(["crictl"]));
+        return Of(facts, image) is null ? Unavailable(hostName, member, image, $"the host has none of these tools: {names}") : null;
+    }
+
     /// <exception cref="EtcdHostException"><c>EtcdToolUnavailable</c>.</exception>
-    public static EtcdTools Require(KubeletFacts facts, string image, string hostName, EtcdMember member) => Of(facts, image)
-        ?? throw Unavailable(
-            hostName, member, image, $"the host has none of these tools: {string.Join(", ", ImageTool.Names.Except(["crictl"]))}");
+    public static EtcdTools Require(KubeletFacts facts, string image, string hostName, EtcdMember member)
+        => Of(facts, image) ?? throw Refusal(facts, image, hostName, member)!;
 
     /// <summary>Finds the program that has a command for a data directory, by running its help. The host must have the image.</summary>
     /// <param name="command">Such as <c>snapshot restore</c>.</param>

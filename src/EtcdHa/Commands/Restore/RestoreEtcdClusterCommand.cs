@@ -28,6 +28,8 @@ namespace EtcdHa.Commands;
 /// <para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the
 /// disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed
 /// with gzip, zstd or zip.</para>
+/// <para>All members get the topology's etcd version, and the plan names each change of version. Stacked members keep their own. Stacked
+/// members, and members whose peers have a separate CA, also keep the certificates and the kubelet settings on their hosts.</para>
 /// <para>On every host, the cmdlet restores the snapshot into a new directory next to the old data, using the restore tool in the member's
 /// etcd image. When all hosts have the restored data, the cmdlet
 /// stops the old members and renames their data directories. It then starts all members with a new initial-cluster-token.</para>
@@ -237,11 +239,19 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     public string? SourceCluster { get; set; }
 
     /// <summary>
-    /// Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then
-    /// see the revision decrease, so use this switch only if Kubernetes does not use the cluster.
+    /// Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before
+    /// etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster,
+    /// restart all API servers, controllers and kubelets after the restore.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowOldRevision { get; set; }
+
+    /// <summary>
+    /// Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled
+    /// back. To keep the old version, first run Update-EtcdCluster -Undo.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter FinishUpgrade { get; set; }
 
     /// <summary>
     /// Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks.
@@ -310,6 +320,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
             SourceCluster = SourceCluster,
             MayKeepRevision = AllowOldRevision,
             MayLackEncryptionKeys = AllowMissingEncryptionKey,
+            MayFinishUpgrade = FinishUpgrade,
             RollsBack = Rollback,
             IsCopy = CopyName is not null,
             CaKeyPath = CaKeyPath is null ? null : FilePaths.Existing(this, CaKeyPath, literal: true)[0],

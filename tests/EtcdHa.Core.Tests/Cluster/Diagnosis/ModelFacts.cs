@@ -17,6 +17,9 @@ internal static class ModelFacts
     public static readonly string StagingPath = Path.GetFullPath("/prod/etcd-staging");
     public static readonly DateTimeOffset Now = Make.Now.AddDays(1);
 
+    /// <summary>The SHA-256 of the snapshot of an unfinished restore. The workstation does not have that file.</summary>
+    public static readonly string RestoredSnapshot = new('5', 64);
+
     public const string Uid = "00000000-0000-0000-0000-00000000000a";
     public const string OtherUid = "00000000-0000-0000-0000-00000000000b";
 
@@ -164,10 +167,10 @@ internal static class ModelFacts
             [Peer] = leaves[(member.Name, Peer)],
         };
         bool isSwapped = unfinished == Unfinished.RestoreSwapped;
+        string token = isSwapped ? $"token-{Data.Own}" : "token-next";
+        string restoredId = EtcdIds.Hex(EtcdIds.ClusterId(installed with { InitialClusterToken = token, ClusterId = null }));
         RestoreRecord? restore = isSwapped || unfinished == Unfinished.RestorePrepared
-            ? new(
-                isSwapped ? $"token-{Data.Own}" : "token-next", "another-snapshot for id by image",
-                new(1, 2), isSwapped, HasFile: true, IsReady: false)
+            ? new(token, $"{RestoredSnapshot} for {restoredId} by image", new(1, 2), isSwapped, HasFile: true, IsReady: false)
             : null;
         OperationRecord[] records = unfinished switch
         {

@@ -231,7 +231,14 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         int[] lost = Indexes(action.Parameters.GetValueOrDefault("LostMember"));
         int[] source = Indexes(action.Parameters.GetValueOrDefault("FromMember"));
         bool rollsBack = action.Parameters.ContainsKey("Rollback");
-        Submit(new RestoreRequest(MembersAt(model.Indexes.Except(lost))) { OnlyMember = onlyMember, RollsBack = rollsBack }, action);
+        RestoreRequest request = new(MembersAt(model.Indexes.Except(lost)))
+        {
+            OnlyMember = onlyMember,
+            Survivor = action.Parameters.GetValueOrDefault("FromMember") as string,
+            SnapshotPath = action.Parameters.GetValueOrDefault("SnapshotPath") as string,
+            RollsBack = rollsBack,
+        };
+        Submit(request, action);
         Require(model.Live is null || (rollsBack && model.Live != Data.Own), "the cluster serves the newest data");
         Require(action.DataLoss.Length > 0, "the data loss is not stated");
         Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");

@@ -496,7 +496,10 @@ public sealed partial class SafetyRulesTests
         => Edit(host, e => e with { MissingMount = new("/var/lib/etcd", "/etc/fstab") });
 
     private static InspectedHost Marked(InspectedHost host, bool hasStarted = false)
-        => host with { Restore = new RestoreRecord("token", "source", new(1, 2), hasStarted, false, false) };
+    {
+        string id = EtcdIds.Hex(EtcdIds.ClusterId(Three with { InitialClusterToken = "token", ClusterId = null }));
+        return host with { Restore = new RestoreRecord("token", $"source for {id} by image", new(1, 2), hasStarted, false, false) };
+    }
 
     private static InspectedHost Recording(InspectedHost host, OperationKind kind)
     {

@@ -277,6 +277,36 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_restore_names_a_change_of_version_in_its_prompt_and_ends_the_record_of_an_upgrade()
+    {
+        await BuildAsync(t => t with { ImageTag = "3.5.16-0" });
+        Hosts[0].Write($"{OperationRecord.Folder}/{OperationKind.Upgrade}", new UpgradeRecord("3.5.30").ToJson());
+        Cluster.Topology = Cluster.Topology with { ImageTag = "3.5.30-0" };
+
+        Wording.Mentions(await PromptAsync(Survivor), "infra0, infra1 changes from 3.5.16", "3.5.30", "rolled back");
+
+        Assert.Empty((await RestoreAsync(Survivor)).Errors);
+        Assert.Empty(Directory.GetFiles(Hosts[0][OperationRecord.Folder]));
+    }
+
+    [Fact]
+    public async Task Members_with_a_separate_peer_CA_are_restored_with_the_certificates_that_their_hosts_have()
+    {
+        const string Peer = "/etc/kubernetes/pki/etcd/peer.crt";
+        await BuildAsync();
+        Cluster.Topology = Cluster.Topology with { ExtraArgs = [new(CertificatePaths.PeerCaFlag, "/etc/kubernetes/pki/etcd/peer-ca.crt")] };
+        string own = Hosts[1].Read(Peer);
+        File.Delete(new StagingFolder(Cluster.StagingPath).CertificatePath(Cluster.Topology.Members[1], "etcd/peer"));
+        File.Delete(Hosts[1][Peer]);
+        await RequireRefusedAsync("RestoreCertificatesMissing", Survivor);
+        Hosts[1].Write(Peer, own);
+
+        Assert.Empty((await RestoreAsync(Survivor)).Errors);
+
+        Assert.Equal(own, Hosts[1].Read(Peer));
+    }
+
+    [Fact]
     public async Task A_host_that_has_only_the_old_CA_of_an_unfinished_rotation_gets_both()
     {
         await BuildAsync();
@@ -430,6 +460,21 @@ public sealed class RestoreRunTests : IAsyncDisposable
                     cd {RestoreRecord.Folder(Cluster.Topology)} && mkdir -p making/member/snap && cp snapshot.db making/member/snap/db ;;
             esac
             """);
+    }
+
+    private async Task<string> PromptAsync(RestoreRequest request)
+    {
+        string prompt = "";
+        await using ClusterHosts hosts = Cluster.Connections();
+        await using EtcdClusterClient health = Health(hosts);
+        await Runner.RunAsync(Cluster.Context(hosts, health).WithRun(), run => new RestoreProcedure(run, request), DeclineAsync, Token);
+        return prompt.ReplaceLineEndings(" ");
+
+        Task<bool> DeclineAsync(PlanPrompt plan)
+        {
+            prompt = plan.Brief;
+            return Task.FromResult(false);
+        }
     }
 
     private async Task<EtcdOperation> RestoreAsync(RestoreRequest request, EtcdTopology? topology = null)

@@ -1,0 +1,98 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Tests.Documents.Pki;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>The advice for restores that have a precondition to meet. The model's cluster has the backup /prod/backup.db.</summary>
+public sealed class RestoreAdviceTests
+{
+    private static readonly ModelHost Up = ModelHost.Healthy;
+    private static readonly ModelHost Exited = Up with { Pod = Pod.Exited };
+    private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.NoManifest);
+    private static readonly ClusterFacts AllWiped = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
+
+    [Theory]
+    [InlineData("3.4.26-0", true)]
+    [InlineData("3.4.27-0", false)]
+    [InlineData("3.5.9-0", true)]
+    [InlineData("3.5.10-0", false)]
+    public void A_restore_with_an_etcd_that_cannot_raise_the_revision_has_the_switch_and_names_the_consequence(string tag, bool isOld)
+    {
+        EtcdAction restore = Assert.Single(Steps(AllWiped with { Topology = AllWiped.Topology with { ImageTag = tag } }));
+
+        Assert.Equal(("Restore-EtcdCluster", isOld), (restore.Cmdlet, restore.Parameters.ContainsKey("AllowOldRevision")));
+        Assert.Equal(isOld, restore.Description.Contains("kubelet", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("3.6.0", 1L << 20, "imageTag")]
+    [InlineData(null, 3L << 30, EtcdQuota.Flag)]
+    public void A_snapshot_that_does_not_fit_the_topology_is_restored_after_a_manual_step(string? version, long size, string remedy)
+    {
+        EtcdSnapshot snapshot = AllWiped.Snapshots[0].Content with { StorageVersion = version, DatabaseSize = size };
+
+        EtcdAction step = Assert.Single(Steps(AllWiped with { Snapshots = [new(snapshot)] }));
+
+        Assert.Equal(("", EtcdActionCondition.NoNewerCopyExists), (step.Cmdlet, step.Condition));
+        Wording.Mentions(step.Description, remedy, "Restore-EtcdCluster", "/prod/backup.db");
+    }
+
+    [Fact]
+    public void A_restore_that_lacks_disk_space_is_advised_after_the_step_that_frees_it()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Wiped, Wiped, Wiped]), host => host with { FreeBytes = 200L << 20 });
+
+        EtcdAction step = Assert.Single(Steps(facts with { Snapshots = [new(facts.Snapshots[0].Content with { DatabaseSize = 1L << 30 })] }));
+
+        Assert.Empty(step.Cmdlet);
+        Wording.Mentions(step.Description, "disk space", "Restore-EtcdCluster");
+    }
+
+    [Fact]
+    public void A_restore_during_a_held_upgrade_needs_the_switch_that_gives_up_the_rollback()
+    {
+        ClusterFacts held = ModelFacts.Of(new([Up, Up, Up], Unfinished.UpgradeHoldsLast));
+        RestoreRequest rollback = new(held.Topology.Members) { RollsBack = true, SnapshotPath = "/prod/backup.db", MayKeepRevision = true };
+
+        Assert.Equal("OperationUnfinished", rollback.Refusal(held)?.ErrorId);
+        Assert.Null((rollback with { MayFinishUpgrade = true }).Refusal(held));
+        Assert.EndsWith(
+            "-FinishUpgrade", Steps(ModelFacts.Of(new([Wiped, Wiped, Up], Unfinished.UpgradeHoldsLast)))[0].Command,
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_with_a_damaged_log_may_lose_all_data_only_if_its_database_is_unreadable(bool isReadable)
+    {
+        ClusterFacts facts = ModelFacts.Of(
+            new([Exited]), host => host with { Log = "panic: crc mismatch", Position = isReadable ? host.Position : null });
+
+        EtcdAction restore = Assert.Single(Steps(facts), step => step.Parameters.ContainsKey("FromMember"));
+
+        Assert.Equal(!isReadable, restore.DataLoss.Contains("all data", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Certificates_of_a_separate_peer_CA_are_renewed_by_hand()
+    {
+        string peer = Make.Leaf(Make.Ca(), Make.Profile(KubeadmCertificates.PeerName), Make.Now.AddDays(-350)).Pem;
+        ClusterFacts facts = ModelFacts.Of(new([Up]), host => host with
+        {
+            Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [KubeadmCertificates.PeerName] = new(peer, default) },
+        });
+
+        EtcdClusterStatus status = ClusterStatus.Of(
+            facts with { Topology = facts.Topology with { ExtraArgs = [new(CertificatePaths.PeerCaFlag, "/etc/peer-ca.crt")] } });
+
+        Assert.Single(status.Findings.Single(f => f.Id == EtcdFindingId.CertificateExpiring).Actions);
+        Assert.All(status.Findings.SelectMany(f => f.Actions), action => Assert.Empty(action.Cmdlet));
+    }
+
+    private static IReadOnlyList<EtcdAction> Steps(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps;
+}
