@@ -12,9 +12,6 @@ public enum EtcdRecoveryMethod
     /// <summary>Replace a member's data with a copy from the healthy members: <c>Repair-EtcdMember</c>.</summary>
     Repair,
 
-    /// <summary>Move the data of some members aside, so that a restore is allowed: <c>Uninstall-EtcdMember</c>.</summary>
-    PrepareRestore,
-
     /// <summary>Re-create the cluster from the data of one surviving member: <c>Restore-EtcdCluster -FromMember</c>.</summary>
     RestoreFromMember,
 

@@ -7,6 +7,11 @@ namespace EtcdHa.Core.Tests.Engine;
 /// <summary>Answers like the members of a cluster that was bootstrapped from <see cref="Running"/>.</summary>
 internal sealed class FakeEtcdClient : IEtcdHealthClient
 {
+    private int _checks;
+
+    /// <summary>How many of the first health checks get no answer.</summary>
+    public int UnansweredChecks { get; set; }
+
     /// <summary>Null while no member answers.</summary>
     public EtcdTopology? Running { get; set; }
 
@@ -22,7 +27,7 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
     {
         EtcdEndpointHealth down = new() { Endpoint = endpoint.ToString(), Healthy = false, Took = default, Error = "connection refused" };
         EtcdMember? member = Running?.Members.First(m => m.Address == endpoint.Host);
-        return Task.FromResult(member is null ? down : down with
+        return Task.FromResult(member is null || Interlocked.Increment(ref _checks) <= UnansweredChecks ? down : down with
         {
             Healthy = !HasNoSpaceAlarm,
             HasQuorum = true,

@@ -157,20 +157,6 @@ internal sealed class Proposals(ClusterFacts facts)
         return DiscardingDataOf(OnMembers(description, UninstallCmdlet, new UninstallRequest([member], EndsCluster: false)), member);
     }
 
-    public Proposal Uninstall(params IReadOnlyList<EtcdMember> members)
-    {
-        // The guard cannot confirm that the quorum is already lost if too few members answer. Overriding the guard is safe only if the
-        // silent members do not answer on their own hosts either.
-        bool isConfirmed = facts.Quorum.HasQuorum == false && !facts.AreAllAwaitingFirstQuorum;
-        bool isNoneServing = facts.OwnHosts.All(h => h.Etcd.Own.Count == 0 || h.IsAwaitingFirstQuorum
-            || facts.View.Find(h.Member) is not { ServingState: EtcdServingState.Unknown });
-        UninstallRequest request = new(members, EndsCluster: false) { MayLoseQuorum = !isConfirmed, OnlyMovesData = true };
-        Proposal uninstall = OnMembers($"Move the data of {Names(members)} aside, so that a restore is allowed.", UninstallCmdlet, request)
-            .When(facts.RespondingClusterId is null && (isConfirmed || isNoneServing))
-            .Discarding($"the data of {Names(members)}, which is renamed and not deleted", EtcdActionCondition.ProblemPersists, "the members cannot regain the quorum");
-        return isConfirmed ? uninstall : uninstall.With("AllowQuorumLoss", true);
-    }
-
     /// <summary>Returns the command that removes a member and adds it again, or that finishes adding it.</summary>
     /// <param name="address">The member's new address or a <see cref="Placeholder"/>; null to keep the host.</param>
     public Proposal Repair(EtcdMember member, object? address = null)
@@ -216,7 +202,7 @@ internal sealed class Proposals(ClusterFacts facts)
     public Proposal Restore(string description, string parameter, object source, bool replacesRunning = false)
     {
         EtcdMember[] lost = [.. Topology.Members.Where(m => !facts.CanChange(m))];
-        bool rollsBack = replacesRunning || facts.NeedsRollback;
+        bool rollsBack = replacesRunning || facts.NeedsRollback || RestoreRule.HasIntactMajority(facts);
         Proposal restore = new(description, RestoreCmdlet)
         {
             Arguments = [(parameter, source), ("ClusterName", Topology.ToString())],

@@ -164,7 +164,7 @@ internal static class QuorumFindings
             .. start.Length > 0 ? start : [Investigate(facts, intact), .. EndHanging(facts, intact)],
             .. reconnect,
             .. RestoreAdvice.Of(advice).Where(p => p.Cmdlet != Proposals.ImportCmdlet).Select(
-                p => p.If(EtcdActionCondition.ProblemPersists, "the members cannot regain the quorum")),
+                p => p.If(EtcdActionCondition.ProblemPersists, RestoreAdvice.CannotRegainQuorum)),
         ];
     }
 

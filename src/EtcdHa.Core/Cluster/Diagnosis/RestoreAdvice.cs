@@ -9,15 +9,17 @@ internal static class RestoreAdvice
 {
     public const string FromMember = "FromMember";
     public const string SnapshotPath = "SnapshotPath";
+    public const string CannotRegainQuorum = "the members cannot regain the quorum";
 
     /// <summary>Returns the restore commands, or the step that must come before a restore.</summary>
     public static IEnumerable<Proposal> Of(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
         EtcdMember[] unreachable = [.. facts.Unreachable];
+        bool isLastResort = RestoreRule.HasIntactMajority(facts);
         IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first
             ? [first, .. OfLastHost(advice), .. OfLastSurvivor(advice)]
-            : Restores(advice);
+            : Restores(advice).Select(p => isLastResort ? p.If(EtcdActionCondition.ProblemPersists, CannotRegainQuorum) : p);
         if (facts.Topology.ManagedBy != EtcdManager.EtcdHa && !facts.CanLock)
         {
             // New hosts would take the cluster away from its manager, so that option comes last.
@@ -85,23 +87,17 @@ internal static class RestoreAdvice
             return advice.Commands.Refresh();
         }
 
-        // A restore is refused while a majority of the hosts have data of the same cluster. If that data has a different cluster ID than
-        // the topology and is the newest data, the cluster was restored from another workstation.
-        InspectedHost[] blocking = facts.NeedsRollback ? [] :
-        [
-            .. RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts)).OrderBy(Position)
-                .ThenBy(h => facts.View.Find(h.Member)?.Health?.MemberId is not null),
-        ];
-        if (blocking is not [.., var newest])
+        // If a majority of the hosts have the newest data, with a different cluster ID than the topology, the cluster was restored from
+        // another workstation.
+        InspectedHost[] majority = facts.NeedsRollback ? [] : RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts));
+        if (majority.MaxBy(Position) is not { } newest)
         {
             return null;
         }
 
         bool wasRestoredElsewhere = newest.ClusterId != facts.ClusterId && facts.OwnerOf(newest) == Ownership.Ours
             && Survivors(facts).MaxBy(Position)!.ClusterId == newest.ClusterId;
-        return wasRestoredElsewhere
-            ? advice.Commands.Refresh()
-            : advice.Commands.Uninstall([.. blocking.SkipLast(facts.Topology.Members.Count / 2).Select(h => h.Member)]);
+        return wasRestoredElsewhere ? advice.Commands.Refresh() : null;
     }
 
     private static Proposal OnNewHosts(Advice advice) => Losing(

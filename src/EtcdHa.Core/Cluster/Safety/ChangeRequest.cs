@@ -23,7 +23,7 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     /// <summary>Whether the operator specified -AllowQuorumLoss.</summary>
     public bool MayLoseQuorum { get; init; }
 
-    /// <summary>Whether a restore stops a running cluster. The topology must then list all of that cluster's members.</summary>
+    /// <summary>Whether a restore may replace a cluster that has a quorum or could regain it. The topology must list all members.</summary>
     public bool RollsBack { get; init; }
 
     /// <summary>The changes that the operator makes to the topology's backup schedule. Only for scheduling backups.</summary>

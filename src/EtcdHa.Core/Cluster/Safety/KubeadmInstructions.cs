@@ -26,7 +26,6 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
 
     public string For(ChangeRequest request) => request switch
     {
-        UninstallRequest { OnlyMovesData: true } => MoveDataAside(request.Targets),
         UninstallRequest => Steps(
             Step(
                 "This deletes the member's data and the node's certificates, including its copy of the CA. Take a backup, and check with "
@@ -86,17 +85,6 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             $"On {Names(members)}, create the manifest again. If the node was set up with a kubeadm configuration file, pass that file "
                 + "with --config. The member keeps its data:",
             $"kubeadm init phase etcd local{config}");
-    }
-
-    private string MoveDataAside(IReadOnlyList<EtcdMember> members)
-    {
-        string data = Word(UnixPath.Join(facts.Topology.DataDirectory, "member"));
-        return Step(
-            $"On {Names(members)}, stop etcd and rename its data. The last command waits until etcd has exited:",
-            $"sh -c '[ ! -e {MemberSteps.ManifestPath} ] || mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}'",
-            "systemctl restart kubelet",
-            $"sh -c 'pkill --ns 1 --nslist net -f \"^etcd .*--data-dir={facts.Topology.DataDirectory}( |$)\" || true'",
-            $"flock {data}/snap/db mv -T {data} {data}.$(date +%s)");
     }
 
     // A single member needs no peers, so it starts although etcd's member list still has the old peer URL.

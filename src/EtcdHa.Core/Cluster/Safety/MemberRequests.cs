@@ -47,9 +47,6 @@ internal sealed record StopRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRe
 internal sealed record UninstallRequest(IReadOnlyList<EtcdMember> Targets, bool EndsCluster)
     : ChangeRequest(EndsCluster ? ClusterOperation.UninstallCluster : ClusterOperation.Stop, Targets)
 {
-    /// <summary>Whether the advice only needs the data out of the way. Another tool's members then stay installed.</summary>
-    public bool OnlyMovesData { get; init; }
-
     public override ChangeScope Scope => ChangeScope.Installation;
 
     public override FactParts Needs => FactParts.Quorum;

@@ -37,6 +37,10 @@ internal static class RestoreRule
     /// <summary>Returns the cluster's hosts on whose data etcd does not panic.</summary>
     public static IEnumerable<InspectedHost> Intact(ClusterFacts facts) => facts.OwnHosts.Where(host => !host.IsDamaged);
 
+    /// <summary>Checks whether the cluster has no quorum although a majority has intact data. A restore then needs -Rollback.</summary>
+    public static bool HasIntactMajority(ClusterFacts facts)
+        => facts.RespondingClusterId is null && Recoverable(facts.Topology, Intact(facts)).Length > 0;
+
     /// <summary>Returns an error if the cluster has a quorum, or could regain it without a restore; otherwise null.</summary>
     /// <param name="intact">The hosts whose data the restore would replace, except those on whose data etcd panics.</param>
     /// <param name="voters">The number of voters that a survivor's data lists; 0 if it is unknown.</param>

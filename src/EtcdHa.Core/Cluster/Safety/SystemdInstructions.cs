@@ -21,7 +21,6 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         StartRequest => OnEach(request.Targets, "start"),
         StopRequest => OnEach(request.Targets, "stop"),
         RestartRequest => OnEach(request.Targets, "restart"),
-        UninstallRequest { OnlyMovesData: true } => Steps(request.Targets.Select(member => Step($"On {member}:", MoveDataAside(member)))),
         UninstallRequest { EndsCluster: true } => OnEach(request.Targets, "disable --now"),
         UninstallRequest => Steps(
             OnEach(request.Targets, "disable --now"), "When the member is down, Remove-EtcdMember removes it from the cluster."),

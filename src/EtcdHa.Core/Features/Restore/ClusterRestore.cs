@@ -337,11 +337,15 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreState now = state with { Hosts = await Inspector.ObserveHostsAsync(cancellationToken) };
-        if (request.RollsBack && await Checks.ObserveQuorumAsync(now, cancellationToken) is { HasQuorum: true })
+        if (request.RollsBack)
         {
-            // The operator has allowed replacing a running cluster, but its data must be saved first.
+            // The operator has allowed stopping members that serve, so members that wait for a quorum need not answer the guard.
             await quorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
-            await SaveUndoSnapshotAsync(cancellationToken);
+            if (await Checks.ObserveQuorumAsync(now, cancellationToken) is { HasQuorum: true })
+            {
+                await SaveUndoSnapshotAsync(cancellationToken);
+            }
+
             return;
         }
 

@@ -29,8 +29,7 @@ internal static class RecoveryOptions
             {
                 Proposals.RestoreCmdlet
                     => members.Length > 0 ? EtcdRecoveryMethod.RestoreFromMember : EtcdRecoveryMethod.RestoreFromSnapshot,
-                Proposals.RepairCmdlet => EtcdRecoveryMethod.Repair,
-                Proposals.UninstallCmdlet => EtcdRecoveryMethod.PrepareRestore,
+                Proposals.RepairCmdlet or Proposals.UninstallCmdlet => EtcdRecoveryMethod.Repair,
                 "Stop-EtcdMember" => EtcdRecoveryMethod.Stop,
                 _ => EtcdRecoveryMethod.Start,
             },

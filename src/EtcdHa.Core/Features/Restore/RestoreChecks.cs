@@ -39,15 +39,13 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         return null;
     }
 
-    /// <summary>Checks that a restore is necessary: the cluster must have lost its quorum, and must be unable to regain it.</summary>
+    /// <summary>Checks that a restore without -Rollback is necessary: the cluster has lost its quorum, and cannot regain it.</summary>
     /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum? now = await ObserveQuorumAsync(state, cancellationToken);
-
-        // An interrupted rollback has stopped the members on purpose.
-        IEnumerable<InspectedHost> intact = request.RollsBack && state.IsResumed ? []
-            : state.ToStop.Where(m => !state.IsRestored(m)).Select(m => state.Hosts[m.Name]).Where(host => !host.IsDamaged);
+        IEnumerable<InspectedHost> intact =
+            state.ToStop.Where(m => !state.IsRestored(m)).Select(m => state.Hosts[m.Name]).Where(host => !host.IsDamaged);
         if (RestoreRule.Refusal(context.Topology, now?.HasQuorum == true, intact, state.SurvivorVoters) is { } refusal)
         {
             throw refusal;

@@ -58,7 +58,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             {
                 Preconditions =
                 [
-                    token => state.IsLive
+                    token => request.RollsBack
                         ? QuorumGuard.RequireStoppableForRestoreAsync(state.ToStop, token)
                         : Restore.Checks.RequireQuorumLostAsync(state, token),
                     token => Task.Run(() => state.OldHosts.RequireNoneRunning(request.Original ?? Topology), token),
@@ -107,7 +107,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = stops,
                 Apply = token => Restore.StopClusterAsync(state, token),
             }.When(state.IsLive && !stopsSurvivor),
-            new("swap-data", (state.IsLive ? "Replace" : "Verify again that the old cluster has no quorum, and replace")
+            new("swap-data", (request.RollsBack ? "Replace" : "Verify again that the old cluster has no quorum, and replace")
                 + " the old data with the restored data")
             {
                 Pending =

@@ -11,7 +11,8 @@ namespace EtcdHa.Commands;
 /// <para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no
 /// data. The remaining options restore the cluster, either from a member's data directory or from a snapshot in -BackupPath.</para>
 /// <para>This cmdlet changes nothing. To use an option, run the command in its Command property. An option is listed only if its command
-/// would not be refused. For example, no restore is listed while enough members have their data to regain the quorum.</para>
+/// would not be refused. If enough members have their data to regain the quorum, a restore is only the last resort, and
+/// needs -Rollback.</para>
 /// <para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the
 /// restore options, the one with the newest data is listed first. A snapshot of another cluster is listed last, for information
 /// only.</para>

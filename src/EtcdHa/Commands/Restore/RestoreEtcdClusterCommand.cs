@@ -161,6 +161,8 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     /// <summary>
     /// Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the
     /// staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.
+    /// The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be
+    /// saved, and the old data is renamed as in every restore.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = RollbackSnapshot)]
     [Parameter(Mandatory = true, ParameterSetName = RollbackBackup)]

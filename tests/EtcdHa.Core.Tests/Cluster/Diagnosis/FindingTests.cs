@@ -59,7 +59,7 @@ public sealed class FindingTests
         EtcdClusterStatus status = ClusterStatus.Of(facts with { Comparison = [] });
 
         Assert.Contains(status.Findings, f => f.Id == QuorumUnknown);
-        Assert.Equal((isUnreachable, !isUnreachable), (Advises("-ThroughSsh"), Advises("-AllowQuorumLoss")));
+        Assert.Equal((isUnreachable, !isUnreachable), (Advises("-ThroughSsh"), Advises("-Rollback")));
 
         bool Advises(string text) => status.NextSteps.Any(step => step.Command?.Contains(text, StringComparison.Ordinal) == true);
     }

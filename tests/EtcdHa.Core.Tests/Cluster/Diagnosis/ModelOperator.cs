@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using Xunit.Sdk;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
@@ -37,7 +38,6 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             "Import-EtcdCluster" => Refresh(),
             "Start-EtcdMember" => Start(new StartRequest(MembersAt(members)), members, action),
             "Install-EtcdCluster" => Start(new(Install, MembersAt(members)), members, action),
-            "Uninstall-EtcdMember" => Uninstall(members, action),
             "Repair-EtcdMember" => Repair(members[0], action),
             "Remove-EtcdMember" => Remove(members[0], action),
             "Restore-EtcdCluster" when action.Parameters.ContainsKey("SingleMember") => RestoreAlone(action),
@@ -129,10 +129,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             return model.With(members, h => h with { IsControlPlaneStopped = false });
         }
 
-        Require(
-            Says(action, $"mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}") && Says(action, " mv -T "),
-            $"these commands do not bring a member back: {action}");
-        return MoveDataAside(members, pod => pod == Pod.NoManifest ? pod : Pod.Stopped);
+        throw new XunitException($"these commands do not bring a member back: {action}");
     }
 
     // EtcdHa manages the new hosts.
@@ -165,20 +162,6 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             members.All(i => model.Hosts[i].IsReachable && model.Hosts[i].Data == model.Expected), "a member would start without its data");
         Require(request.Operation == Install || members.All(i => model.Hosts[i].Pod != Pod.NoManifest), "there is no manifest to start");
         return model.With(members, h => h with { Pod = Pod.Running });
-    }
-
-    private ModelCluster Uninstall(int[] members, EtcdAction action)
-    {
-        Submit(new UninstallRequest(MembersAt(members), EndsCluster: false), action);
-        return MoveDataAside(members, _ => Pod.NoManifest);
-    }
-
-    private ModelCluster MoveDataAside(int[] members, Func<Pod, Pod> stop)
-    {
-        ModelCluster next = model.With(members, h => h with { Data = Data.Empty, Pod = stop(h.Pod) });
-        Require(model.Live is null, "the cluster has a quorum");
-        Require(HasNewest(next) || !HasNewest(model), "the last copy of the newest data is moved aside");
-        return next;
     }
 
     private ModelCluster Repair(int member, EtcdAction action)

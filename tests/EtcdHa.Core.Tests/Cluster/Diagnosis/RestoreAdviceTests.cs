@@ -94,5 +94,22 @@ public sealed class RestoreAdviceTests
         Assert.All(status.Findings.SelectMany(f => f.Actions), action => Assert.Empty(action.Cmdlet));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_last_resort_for_intact_members_without_a_quorum_is_a_rollback_to_the_newest_member(bool isStacked)
+    {
+        ModelCluster model = new([Exited, Exited, Exited]);
+        ClusterFacts facts = ModelFacts.Of(
+            isStacked ? model.Stacked() : model, host => host.Member.Name == "infra1" ? host with { Position = new(201, 1, 1) } : host);
+
+        IReadOnlyList<EtcdAction> steps = Steps(facts);
+
+        Assert.Equal("Start-EtcdMember", steps[0].Cmdlet);
+        Assert.EndsWith("-FromMember infra1 -ClusterName prod -Rollback", steps[1].Command, StringComparison.Ordinal);
+        Assert.All(
+            steps.Skip(1), step => Assert.Equal(("Restore-EtcdCluster", EtcdActionCondition.ProblemPersists), (step.Cmdlet, step.Condition)));
+    }
+
     private static IReadOnlyList<EtcdAction> Steps(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps;
 }

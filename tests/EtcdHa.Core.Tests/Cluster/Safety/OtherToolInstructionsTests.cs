@@ -32,7 +32,6 @@ public sealed class OtherToolInstructionsTests
         ["replace a host"] = new RepairMemberRequest(Last, Moved),
         ["change an address"] = new ChangeMemberRequest(Last, Moved),
         ["add"] = new AddMemberRequest(Members, new("infra3", "10.0.0.9")),
-        ["move the data aside"] = new UninstallRequest([Last], EndsCluster: false) { OnlyMovesData = true },
         ["uninstall"] = new UninstallRequest([Last], EndsCluster: false),
         ["change a flag"] = new(ClusterOperation.Install, Members),
         ["renew"] = new(ClusterOperation.RenewCertificates, [Last]),

@@ -46,9 +46,16 @@ public sealed class RecoveryOptionsTests
     }
 
     [Fact]
-    public void No_restore_is_listed_while_it_would_be_refused() => Assert.DoesNotContain(
-        Options(ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy with { Pod = Pod.Stopped }, Wiped]))),
-        o => o.Command.StartsWith("Restore-", StringComparison.Ordinal));
+    public void A_restore_needs_Rollback_and_comes_after_the_start_while_a_majority_has_its_data()
+    {
+        IReadOnlyList<EtcdRecoveryOption> found =
+            Options(ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy with { Pod = Pod.Stopped }, Wiped])));
+
+        Assert.Equal(EtcdRecoveryMethod.Start, found[0].Method);
+        Assert.All(
+            found.Where(o => o.Command.StartsWith("Restore-", StringComparison.Ordinal)),
+            o => Wording.Mentions($"{o.Description} {o.Command}", "cannot regain the quorum", "-Rollback"));
+    }
 
     [Fact]
     public void Without_a_majority_of_hosts_the_only_restore_option_is_a_single_member()

@@ -379,6 +379,26 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.Empty((await RestoreAsync(Survivor)).Errors);
     }
 
+    [Fact]
+    public async Task A_rollback_restores_a_majority_that_has_its_data_but_no_quorum()
+    {
+        await BuildAsync();
+        Hosts[1].WriteWal(Cluster.Topology, Cluster.Topology.Members[1]);
+        await RequireRefusedAsync("QuorumRecoverable", Survivor);
+
+        Assert.Empty((await RestoreAsync(Survivor with { RollsBack = true })).Errors);
+    }
+
+    [Fact]
+    public async Task A_rollback_is_not_refused_if_the_cluster_answers_only_the_second_query()
+    {
+        await BuildAsync();
+        _etcd.Running = Cluster.Topology;
+        _etcd.UnansweredChecks = Hosts.Length;
+
+        Wording.Mentions(await PromptAsync(Survivor with { RollsBack = true }), "Data loss");
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (Socket socket in _sockets)
