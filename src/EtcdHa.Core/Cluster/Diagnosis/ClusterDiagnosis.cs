@@ -26,19 +26,22 @@ internal static class ClusterDiagnosis
         if (facts.ServesSeparateClusters)
         {
             EtcdFinding separate = QuorumFindings.OfSeparateClusters(advice);
-            return [.. AccessFindings.OfLocks(advice, [separate]), separate, .. NotCheckedFindings.Of(advice)];
+            EtcdFinding[] found = [separate, .. UnfinishedRestore.Findings(advice)];
+            return [.. AccessFindings.OfLocks(advice, found), .. found, .. NotCheckedFindings.Of(advice)];
         }
 
-        EtcdFinding[] unfinished = [.. UnfinishedFindings.OfRestore(advice), .. UnfinishedFindings.OfMemberChange(advice)];
+        // An interrupted restore or membership change also makes the topology differ from the hosts. Finishing it updates the topology.
+        EtcdFinding[] restore = [.. UnfinishedRestore.Findings(advice)];
+        EtcdFinding[] memberChange = [.. UnfinishedFindings.OfMemberChange(advice)];
+        bool updatesTopology = memberChange.Concat(UnfinishedRule.IsRestoring(facts) ? restore : []).Any(f => f.Actions.Count > 0);
         EtcdFinding[] findings =
         [
             .. AccessFindings.OfAuthentication(advice),
             .. QuorumFindings.OfFaultTolerance(advice),
             .. HostFindings.OfDiskSpace(advice),
-
-            // An interrupted restore or membership change also makes the topology differ from the hosts. Finishing it updates the topology.
-            .. unfinished,
-            .. unfinished.Any(f => f.Actions.Count > 0) ? [] : LocalStateFindings.Of(advice),
+            .. updatesTopology ? [] : LocalStateFindings.Of(advice),
+            .. restore,
+            .. memberChange,
             .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpired),
             .. CertificateFindings.OfFiles(advice),
             .. DataFindings.OfDataLoss(advice),
@@ -57,7 +60,7 @@ internal static class ClusterDiagnosis
             .. KubeadmConfigFindings.Of(advice),
             .. BackupFindings.Of(advice),
             .. BackupFindings.OfVerification(advice),
-            .. unfinished.Length > 0 ? [] : DriftFindings.Of(advice),
+            .. restore.Length + memberChange.Length > 0 ? [] : DriftFindings.Of(advice),
             .. NotCheckedFindings.Of(advice).DistinctBy(f => (f.Member, f.Evidence)),
         ];
         if (UnfinishedFindings.OfMigration(advice) is { } migration)

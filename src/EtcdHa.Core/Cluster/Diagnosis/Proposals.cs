@@ -198,11 +198,11 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Returns the command that restores the cluster on all hosts that can be changed.</summary>
     /// <param name="parameter">FromMember or SnapshotPath.</param>
-    /// <param name="replacesRunning">Whether to roll back although the running cluster is not known to have lost data.</param>
-    public Proposal Restore(string description, string parameter, object source, bool replacesRunning = false)
+    /// <param name="replacesRunning">Whether to roll back; null to do so if the cluster has lost data or could regain its quorum.</param>
+    public Proposal Restore(string description, string parameter, object source, bool? replacesRunning = null)
     {
         EtcdMember[] lost = [.. Topology.Members.Where(m => !facts.CanChange(m))];
-        bool rollsBack = replacesRunning || facts.NeedsRollback || RestoreRule.HasIntactMajority(facts);
+        bool rollsBack = replacesRunning ?? (facts.NeedsRollback || RestoreRule.HasIntactMajority(facts));
         Proposal restore = new(description, RestoreCmdlet)
         {
             Arguments = [(parameter, source), ("ClusterName", Topology.ToString())],
@@ -219,7 +219,7 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Returns the command that restores the cluster from the data of one member.</summary>
     /// <inheritdoc cref="Restore" path="/param[@name='replacesRunning']"/>
-    public Proposal RestoreFrom(EtcdMember survivor, bool replacesRunning = false)
+    public Proposal RestoreFrom(EtcdMember survivor, bool? replacesRunning = null)
         => Restore($"Restore the cluster from the data of {survivor}.", RestoreAdvice.FromMember, survivor.Name, replacesRunning) with
         {
             Members = [survivor],
@@ -238,27 +238,29 @@ internal sealed class Proposals(ClusterFacts facts)
     }
 
     /// <summary>Returns the command that restores a cluster of one member.</summary>
-    /// <param name="snapshotPath">Null to restore the member's own data.</param>
-    public Proposal RestoreAlone(EtcdMember last, string? snapshotPath = null)
+    /// <param name="snapshot">A path or a <see cref="Placeholder"/>; null to restore the member's own data.</param>
+    public Proposal RestoreAlone(EtcdMember last, object? snapshot = null)
     {
-        string source = snapshotPath is null ? "" : $" from the snapshot {Path.GetFileName(snapshotPath)}";
+        string source = snapshot is string path ? $" from the snapshot {Path.GetFileName(path)}" : "";
+
+        // With a snapshot, the only member that is not named as lost is restored.
+        string[] lost = [.. Topology.Members.Where(m => snapshot is null ? !facts.CanChange(m) : m != last).Select(m => m.Name)];
         Proposal restore = new($"Restore {last}{source} as a cluster of one member, and add new members afterwards.", RestoreCmdlet)
         {
-            Members = snapshotPath is null ? [last] : [],
+            Members = snapshot is null ? [last] : [],
             Arguments =
             [
-                snapshotPath is null ? (RestoreAdvice.FromMember, last.Name) : (RestoreAdvice.SnapshotPath, snapshotPath),
+                snapshot is null ? (RestoreAdvice.FromMember, last.Name) : (RestoreAdvice.SnapshotPath, snapshot),
                 ("SingleMember", true), ("ClusterName", Topology.ToString()),
-                ("LostMember", Topology.Members.Where(m => !facts.CanChange(m)).Select(m => m.Name).ToArray()),
             ],
-            Request = new RestoreRequest([.. Topology.Members.Where(facts.CanChange)])
+            Request = new RestoreRequest([.. Topology.Members.Where(m => !lost.Contains(m.Name))])
             {
                 OnlyMember = last.Name,
-                Survivor = snapshotPath is null ? last.Name : null,
-                SnapshotPath = snapshotPath,
+                Survivor = snapshot is null ? last.Name : null,
+                SnapshotPath = snapshot as string,
             },
         };
-        return WithRestoreSwitches(restore);
+        return WithRestoreSwitches(lost.Length == 0 ? restore : restore.With("LostMember", lost));
     }
 
     /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>

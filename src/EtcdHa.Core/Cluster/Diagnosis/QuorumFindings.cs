@@ -100,7 +100,7 @@ internal static class QuorumFindings
             yield break;
         }
 
-        IEnumerable<Proposal> recovery = UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice);
+        IEnumerable<Proposal> recovery = UnfinishedRestore.Of(advice) is { HoldsCluster: true } ? [] : Recovery(advice);
         if (!IsLost(facts.Quorum))
         {
             yield return advice.Finding(QuorumUnknown, Critical, null, "no member returned the member list", recovery);

@@ -6,52 +6,9 @@ using static EtcdHa.EtcdFindingSeverity;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>Detects unfinished operations, and finds the commands that finish them.</summary>
+/// <summary>Finds unfinished operations, and the commands that finish them. <see cref="UnfinishedRestore"/> does so for restores.</summary>
 internal static class UnfinishedFindings
 {
-    public static IEnumerable<EtcdFinding> OfRestore(Advice advice)
-    {
-        ClusterFacts facts = advice.Facts;
-        if (!UnfinishedRule.IsRestoring(facts))
-        {
-            EtcdMember[] stopped = [.. facts.Members.Where(h => h.IsControlPlaneStopped).Select(h => h.Member)];
-            if (stopped.Length > 0 && facts.HasQuorum && !facts.NeedsRollback)
-            {
-                string start = ShellSteps.Step(
-                    $"On {Proposals.Names(stopped)}, start the control plane:",
-                    $"sh -c 'mv -n {StoppedControlPlane.Folder}/*.yaml {EtcdTopology.DefaultManifestDirectory}/'");
-                yield return advice.Finding(
-                    RestoreUnfinished, Critical, null,
-                    $"an interrupted restore has left the API server stopped on {Proposals.Names(stopped)}",
-                    Proposals.Manual(start, stopped));
-            }
-
-            if (UnfinishedRule.WithFinishedRestore(facts) is { Count: > 0 } hosts)
-            {
-                yield return advice.Finding(
-                    RestoreUnfinished, Info, null,
-                    $"{Proposals.Names(hosts.Select(h => h.Member))} still have the working files of a restore. The next command that "
-                        + "changes the cluster deletes them");
-            }
-
-            yield break;
-        }
-
-        InspectedHost[] marked = [.. facts.OwnHosts.Where(h => h.Restore is not null)];
-        string source = marked[0].Restore!.Source.Split(' ')[0];
-        string? snapshot = facts.Snapshots.FirstOrDefault(s => s.Content.Sha256 == source)?.Content.Path;
-        EtcdMember[] unreachable = [.. facts.Unreachable];
-
-        // Running the restore again with the same source resumes it. Until it has replaced data, it may have been abandoned long ago, and
-        // the source that loses the least comes first.
-        bool hasReplacedData = marked.Any(h => h.IsRestoredBy(h.Restore));
-        IEnumerable<Proposal> restores = RestoreAdvice.Of(advice).OrderByDescending(
-            p => hasReplacedData && p.Arguments.Any(a => a.Value is string value && (value == source || value == snapshot)));
-        yield return advice.Finding(
-            RestoreUnfinished, Critical, null, $"a restore is unfinished on {Proposals.Names(marked.Select(h => h.Member))}",
-            unreachable.Length > 0 ? restores.Prepend(Proposals.Reconnect(unreachable)) : restores);
-    }
-
     public static IEnumerable<EtcdFinding> OfMemberChange(Advice advice)
     {
         ClusterFacts cluster = advice.Facts;

@@ -152,7 +152,7 @@ internal sealed partial record InspectedHost(
     public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
-        HostQuery<RestoreRecord?> restore = RestoreRecord.Query(topology);
+        HostQuery<RestoreRecord?> restore = RestoreRecord.Query(topology, member);
         HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> certificates = PlacedCertificate.Query(
             KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName), file => member.PathOf(topology, file));
         HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, member);

@@ -76,7 +76,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         {
             return Step(
                 $"On {Names(members)}, put back the manifest that the interrupted restore has moved away:",
-                $"sh -c 'for last in /etc/kubernetes/etcd.yaml.[0-9]*Z; do :; done; mv $last {MemberSteps.ManifestPath}'");
+                $"sh -c 'for last in {MemberSteps.MovedManifests}; do :; done; mv $last {MemberSteps.ManifestPath}'");
         }
 
         string directory = facts.Topology.DataDirectory;

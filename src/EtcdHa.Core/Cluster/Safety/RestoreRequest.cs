@@ -60,6 +60,10 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     /// <summary>Whether a member gets a new host.</summary>
     public bool ChangesHosts => Original is not null;
 
+    public RestoreSwitches Switches => (RollsBack ? RestoreSwitches.Rollback : RestoreSwitches.None)
+        | (SkipsHashCheck ? RestoreSwitches.SkipHashCheck : RestoreSwitches.None)
+        | (MayLackEncryptionKeys ? RestoreSwitches.AllowMissingEncryptionKey : RestoreSwitches.None);
+
     public override ChangeScope Scope => ChangesHosts ? ChangeScope.Installation : ChangeScope.Pod;
 
     public EtcdMember[] RestoredMembers(EtcdTopology topology)
@@ -79,31 +83,39 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     /// </summary>
     public EtcdHaException? DataRefusal(ClusterFacts facts)
     {
-        EtcdSnapshot? snapshot = facts.Snapshots.FirstOrDefault(saved => saved.Content.Path == SnapshotPath)?.Content;
-        InspectedHost[] hosts = [.. RestoredMembers(facts.Topology).Where(IsTarget).Select(facts.HostOf).OfType<InspectedHost>()];
-        InspectedHost? survivor = hosts.FirstOrDefault(host => host.Member.Name == Survivor);
+        InspectedHost? survivor = facts.Hosts.FirstOrDefault(host => host.Member.Name == Survivor);
         if (survivor is { ClusterId: null } && !(survivor.Restore is { HasFile: true } kept && kept.SourceId == Survivor))
         {
             return new EtcdClusterException(EtcdError.SurvivorDataMissing, Survivor) { Subject = survivor.Member };
         }
 
-        // All members are pending until the survivor is restored, because its data can still change.
-        RestoreRecord? resumed = hosts.Select(host => host.Restore).OfType<RestoreRecord>().FirstOrDefault(HasSameSource);
-        bool isSurvivorPending = survivor?.IsRestoredBy(resumed) == false;
-        long? size = snapshot?.DatabaseSize ?? (isSurvivorPending ? UsedBytes(facts, survivor!) : null);
-        return VersionRefusal(facts.Topology, snapshot) ?? hosts.Where(host => isSurvivorPending || !host.IsRestoredBy(resumed))
-            .Select(host => HostRefusal(facts.Topology, host, size ?? 0)).FirstOrDefault(refusal => refusal is not null);
+        EtcdSnapshot? snapshot = SnapshotIn(facts);
+        InspectedHost[] pending = Pending(facts);
+        long? size = snapshot?.DatabaseSize ?? (pending.Contains(survivor) ? UsedBytes(facts, survivor!) : null);
+        return VersionRefusal(facts.Topology, snapshot)
+            ?? pending.Select(host => HostRefusal(facts.Topology, host, size ?? 0)).FirstOrDefault(refusal => refusal is not null);
+    }
 
-        bool HasSameSource(RestoreRecord record)
-            => (Survivor ?? snapshot?.Sha256) is { } source ? record.SourceId == source : record.IsOfSnapshot;
+    /// <summary>Returns the hosts whose data the restore replaces. An interrupted restore of the same source has done the others.</summary>
+    public InspectedHost[] Pending(ClusterFacts facts)
+    {
+        InspectedHost[] hosts = [.. RestoredMembers(facts.Topology).Where(IsTarget).Select(facts.HostOf).OfType<InspectedHost>()];
+        string? source = Survivor ?? SnapshotIn(facts)?.Sha256;
+        RestoreRecord? resumed = hosts.Select(host => host.Restore).OfType<RestoreRecord>()
+            .FirstOrDefault(record => source is null ? record.IsOfSnapshot : record.SourceId == source);
+
+        // All members are pending until the survivor is restored, because its data can still change.
+        InspectedHost[] old = [.. hosts.Where(host => !host.IsRestoredBy(resumed))];
+        return old.Any(host => host.Member.Name == Survivor) ? hosts : old;
     }
 
     public override bool IsReady(ClusterFacts facts)
     {
         bool hasHosts = OnlyMember is null ? facts.CanLock : Targets.Any(m => m.Name == OnlyMember);
         bool hasQuorum = facts.RespondingClusterId is not null;
+        bool onlyFinishes = !facts.AreHostsSkipped && Pending(facts).Length == 0;
         return facts.Staged.Ca is not null && hasHosts
-            && (RollsBack || RestoreRule.Refusal(facts.Topology, hasQuorum, RestoreRule.Intact(facts)) is null);
+            && (RollsBack || onlyFinishes || RestoreRule.Refusal(facts.Topology, hasQuorum, RestoreRule.Intact(facts)) is null);
     }
 
     private static long? UsedBytes(ClusterFacts facts, InspectedHost host) => host.UsedBytes ?? facts.View.Find(host.Member)?.Health?.DbSize;
@@ -138,6 +150,8 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         return host.Etcd.IsKubeletRunning ? null
             : new EtcdHostException(EtcdError.NodeKubeletStopped, host.HostName) { Subject = host.Member };
     }
+
+    private EtcdSnapshot? SnapshotIn(ClusterFacts facts) => facts.Snapshots.FirstOrDefault(s => s.Content.Path == SnapshotPath)?.Content;
 
     private EtcdHaException? HostRefusal(EtcdTopology topology, InspectedHost host, long size)
     {

@@ -173,6 +173,9 @@ internal static class MemberSteps
     public static string StoppedManifestPath { get; }
         = UnixPath.Join(UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), "etcd.yaml.stopped");
 
+    /// <summary>The shell pattern of the manifests that were moved aside. The time in the name makes the last the newest.</summary>
+    public const string MovedManifests = "/etc/kubernetes/etcd.yaml.[0-9]*Z";
+
     private static FileStep RootFile(string path, string text, string stageIn)
         => new(path, Utf8(text), HostStep.RootOwner, FileMode, stageIn);
 

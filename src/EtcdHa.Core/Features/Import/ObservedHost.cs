@@ -8,6 +8,7 @@ using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.DataDirectory;
@@ -27,14 +28,17 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
+    private const string StoppedApiServer = StoppedControlPlane.Folder + "/kube-apiserver.yaml";
+
     // Detects the two kinds of etcd that another tool manages: one that runs as its own systemd unit, and the stacked etcd of a control
     // plane node. An etcd counts as stacked if the host's API server connects to it through a loopback address.
-    private const string Script = EtcdUnit.RunningScript + """
-        if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ] && [ -e /etc/kubernetes/kubelet.conf ]; then
+    private const string Script = EtcdUnit.RunningScript + $"""
+        api_server=/etc/kubernetes/manifests/kube-apiserver.yaml
+        [ -e "$api_server" ] || api_server={StoppedApiServer}
+        if [ -e "$api_server" ] && [ -e /etc/kubernetes/kubelet.conf ]; then
             echo 'control-plane|/etc/kubernetes/kubelet.conf'
         fi
-        sed -n "s/^ *- *[\"']*--etcd-servers=\([^\"' ]*\).*/etcd-servers|\1/p" \
-            /etc/kubernetes/manifests/kube-apiserver.yaml 2>/dev/null || :
+        sed -n "s/^ *- *[\"']*--etcd-servers=\([^\"' ]*\).*/etcd-servers|\1/p" "$api_server" 2>/dev/null || :
 
         """;
 
@@ -49,7 +53,8 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         """;
 
     private static readonly HostQuery<bool> ApiServerQuery = new(
-        $"[ ! -e {HostApiServer.Path} ] || echo 'has-api-server|yes'", answer => answer.Value("has-api-server") is not null);
+        $"if [ -e {HostApiServer.Path} ] || [ -e {StoppedApiServer} ]; then echo 'has-api-server|yes'; fi",
+        answer => answer.Value("has-api-server") is not null);
 
     public string? Name => Settings["name"];
 
@@ -174,6 +179,11 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         HostQuery<InspectedHost> query = InspectedHost.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
         HostAnswer answer = await session.QueryAsync([query, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
         InspectedHost inspected = answer.Of(query);
+        if (inspected.Etcd is { Manifest: null, Stopped: null } && !answer.Rows("unit", 2).Any())
+        {
+            inspected = await WithManifestOfRestoreAsync(session, inspected, cancellationToken);
+        }
+
         ObservedHost host = (inspected.Etcd.Manifest ?? inspected.Etcd.Stopped) is null
             ? await OfServiceAsync(session, inspected, [.. answer.Rows("unit", 2)], cancellationToken)
             : OfStaticPod(session, inspected, answer);
@@ -271,6 +281,20 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         {
             return null;
         }
+    }
+
+    // An interrupted restore has moved the manifest away. Any other moved manifest is of a member that has left the host.
+    private static async Task<InspectedHost> WithManifestOfRestoreAsync(
+        HostSession session, InspectedHost host, CancellationToken cancellationToken)
+    {
+        HostEtcd moved = host.Etcd with { Stopped = await session.QueryAsync(KeptManifests.LastMovedAside, cancellationToken) };
+        if (moved.NextStart?["data-dir"] is not (['/', ..] and var directory))
+        {
+            return host;
+        }
+
+        HostQuery<RestoreRecord?> restore = RestoreRecord.Query(Unknown with { DataDirectory = directory }, host.Member);
+        return await session.QueryAsync(restore, cancellationToken) is null ? host : host with { Etcd = moved };
     }
 
     private static ObservedHost OfStaticPod(HostSession session, InspectedHost host, HostAnswer answer)

@@ -12,10 +12,10 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Finds the manifests that an upgrade, a repair or a restore edits instead of replacing, and warns about their drift.</summary>
 internal static class KeptManifests
 {
-    // The time in the name of a manifest that was moved aside makes the last name the newest.
-    private static readonly HostQuery<string?> LastMovedAside = new(
+    /// <summary>The result is the newest manifest that a command has moved aside; null if there is none.</summary>
+    public static HostQuery<string?> LastMovedAside { get; } = new(
         $$"""
-        for manifest in {{UnixPath.Parent(EtcdTopology.DefaultManifestDirectory)}}/etcd.yaml.[0-9]*Z; do :; done
+        for manifest in {{MemberSteps.MovedManifests}}; do :; done
         [ ! -f "$manifest" ] || printf 'aside|%s\n' "$(head -c 65536 "$manifest" | base64 -w0)"
         """.ReplaceLineEndings("\n"),
         answer => answer.Value("aside") is { } text ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : null);

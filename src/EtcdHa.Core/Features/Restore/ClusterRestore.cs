@@ -75,7 +75,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await ForEachAsync(
             state, state.Pending,
             (_, target, restorer, token) => restorer.MarkAsync(
-                RestoreInspector.IdOf(state.Source, state.Desired), revisions, state.Hosts[target.Member.Name].IsDamaged, token),
+                RestoreInspector.IdOf(state.Source, state.Desired), revisions, request.Switches, state.Hosts[target.Member.Name].IsDamaged,
+                token),
             cancellationToken);
 
         // The record of the old ID identifies a host that misses the restore.
@@ -86,15 +87,13 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     /// <summary>Saves the data that a rollback is about to discard.</summary>
-    public async Task SaveUndoSnapshotAsync(CancellationToken cancellationToken)
+    public async Task SaveUndoSnapshotAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdSnapshot saved = await SafetySnapshot.SaveAsync(context, null, cancellationToken, keep: request.SnapshotPath);
-        _undoSnapshot = saved.Path;
-
-        // Data that was lost or restored by hand can lack the UID, and the member IDs that identify it now change with the restore.
-        _undoCluster = saved.ClusterUid == context.Topology.ClusterUid ? null : ClusterIdentity.Of(saved, null).Name;
-        context.Events.Warning($"The data from before the rollback is in the snapshot {saved.Path}."
-            + (_undoCluster is null ? "" : $" A rollback to that snapshot needs -SourceCluster {_undoCluster}."));
+        ReportUndoSnapshot(saved);
+        await ForEachAsync(
+            state, state.Pending, (_, _, restorer, token) => restorer.MarkUndoAsync(Path.GetFileName(saved.Path), token),
+            cancellationToken);
     }
 
     /// <summary>Stops a running cluster. No data is replaced until all members have stopped.</summary>
@@ -150,7 +149,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
             await restorer.DeleteStaleFilesAsync(content.Sha256, token);
-            RestoreRecord? restoreRecord = await session.QueryAsync(RestoreRecord.Query(state.Desired), token);
+            RestoreRecord? restoreRecord = await session.QueryAsync(RestoreRecord.Query(state.Desired, target.Member), token);
             if (restoreRecord is { IsReady: true })
             {
                 return;
@@ -270,6 +269,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
         }
 
+        if (_undoSnapshot is null && File.Exists(state.UndoSnapshot))
+        {
+            ReportUndoSnapshot(SnapshotVerifier.Read(state.UndoSnapshot, cancellationToken));
+        }
+
         // The record is written before the members start. If none of them could run yet, this command has started the cluster itself.
         bool hadStarted = state.Pending.Length == 0
             && state.Members.Any(m => state.RecordOf(m) is { HasStarted: true } && state.Hosts[m.Name].IsInstalled);
@@ -333,6 +337,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     private static string SnapshotPathOf(RestoreState state) => UnixPath.Join(RestoreRecord.Folder(state.Desired), "snapshot.db");
 
+    private void ReportUndoSnapshot(EtcdSnapshot saved)
+    {
+        _undoSnapshot = saved.Path;
+
+        // Data that was lost or restored by hand can lack the UID, and the member IDs that identify it now change with the restore.
+        _undoCluster = saved.ClusterUid == context.Topology.ClusterUid ? null : ClusterIdentity.Of(saved, null).Name;
+        context.Events.Warning($"The data from before the rollback is in the snapshot {saved.Path}."
+            + (_undoCluster is null ? "" : $" A rollback to that snapshot needs -SourceCluster {_undoCluster}."));
+    }
+
     // The cluster may have regained its quorum during the upload, so the hosts are inspected again just before the members stop.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -343,7 +357,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             await quorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
             if (await Checks.ObserveQuorumAsync(now, cancellationToken) is { HasQuorum: true })
             {
-                await SaveUndoSnapshotAsync(cancellationToken);
+                await SaveUndoSnapshotAsync(state, cancellationToken);
             }
 
             return;
@@ -366,6 +380,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         InspectedHost host = await MemberRemover.InspectAsync(session, target.Topology, target.Member, cancellationToken);
         await MemberRemover.StopAsync(
             session, target.Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, isHealthy);
+        await new DataRestorer(session, target).MarkStoppedAsync(cancellationToken);
     }
 
     // Returns the revisions that an interrupted restore saved on the hosts, or computes them from the old data and caches them. Must be

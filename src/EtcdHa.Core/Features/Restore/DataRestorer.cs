@@ -27,7 +27,9 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     /// Creates the working folder, with a record that identifies this restore. The files of another restore are deleted, and a folder that
     /// EtcdHa did not create is renamed.
     /// </summary>
-    public Task MarkAsync(string source, RestoreRevisions revisions, bool isDamaged, CancellationToken cancellationToken) => ChangeAsync(
+    public Task MarkAsync(
+        string source, RestoreRevisions revisions, RestoreSwitches switches, bool isDamaged,
+        CancellationToken cancellationToken) => ChangeAsync(
         "begin the restore",
         $$"""
         mark={{PosixShell.Quote($"{Topology.InitialClusterToken}|{source}|{revisions.NewestKnown}|{revisions.First}")}}
@@ -40,9 +42,19 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             mv -T -- "$folder/mark.part" "$folder/mark"
         fi
         {{(isDamaged ? ": >" : "rm -f --")}} "$folder/damaged"
+        echo {{PosixShell.Quote(switches.ToString())}} > "$folder/switches"
 
         """,
         ShortTimeout, cancellationToken);
+
+    /// <summary>Records the file name of the snapshot that undoes a rollback.</summary>
+    public Task MarkUndoAsync(string name, CancellationToken cancellationToken) => ChangeAsync(
+        "record the saved snapshot", $"echo {PosixShell.Quote(name)} > \"$folder/undo\"\n", ShortTimeout, cancellationToken);
+
+    /// <summary>Records when etcd has stopped. A newer write-ahead log shows later that the member has run again.</summary>
+    public Task MarkStoppedAsync(CancellationToken cancellationToken) => ChangeAsync(
+        "record that the member has stopped", "[ ! -f \"$folder/mark\" ] || echo > \"$folder/stopped\"\n", ShortTimeout,
+        cancellationToken);
 
     /// <summary>
     /// Hard-links the member's database as snapshot.db. etcd must be stopped and stay stopped, so that the database no longer changes.

@@ -79,6 +79,8 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         {
             NewestKnownRevision = _newestKnown.Value,
             OldHosts = oldHosts,
+            UndoSnapshot = context.Staging.Snapshots.List()
+                .FirstOrDefault(path => state.Members.Any(m => state.RecordOf(m)?.UndoSnapshot == Path.GetFileName(path))),
             Running = request.RollsBack && state.Pending.Length > 0 ? await checks.FindRunningAsync(state, cancellationToken) : null,
             WithoutCertificates = state switch
             {

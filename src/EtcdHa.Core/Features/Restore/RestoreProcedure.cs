@@ -49,7 +49,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         EtcdPhaseChange[] stops = Change.On(state.ToStop.Except(empty), Stop);
         bool stopsSurvivor = pending.Contains(state.Source.Survivor);
         var stacked = new StackedControlPlane(Context, state);
-        Phase saveSnapshot = stacked.StartingAgainOnFailure(SafetySnapshot.Phase("save-snapshot", Context, Restore.SaveUndoSnapshotAsync))
+        Phase saveSnapshot = stacked
+            .StartingAgainOnFailure(SafetySnapshot.Phase("save-snapshot", Context, token => Restore.SaveUndoSnapshotAsync(state, token)))
             .When(state.IsLive);
         EtcdTopology restored = desired;
         return new(Summary(state),
@@ -165,7 +166,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         ])
         {
             Preflight = Restore.Preflight(state),
-            Notes = [.. VersionNotes(state), .. pending.Length == 0 ? [] : Notes(state)],
+            Notes = [.. VersionNotes(state), .. EarlierUndoNotes(state), .. pending.Length == 0 ? [] : Notes(state)],
             DataLoss = pending.Length == 0 ? null : DataLoss(state),
             Downtime = state.IsLive ? "the cluster is unavailable from the stop of the members until they have started again." : null,
             Lock = state.Dropped.Count == 0 ? null
@@ -251,6 +252,10 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         }
     }
 
+    private static string[] EarlierUndoNotes(RestoreState state) => state is { IsLive: false, UndoSnapshot: { } path }
+        ? [$"Undo: the interrupted run has saved the snapshot {path}. Writes after that snapshot cannot be recovered from it."]
+        : [];
+
     private string[] Notes(RestoreState state)
     {
         List<string> notes = [];
@@ -267,7 +272,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         {
             notes.Add("Undo: a snapshot is saved just before the members stop. Writes after that snapshot cannot be recovered from it.");
         }
-        else if (request.RollsBack)
+        else if (request.RollsBack && state.UndoSnapshot is null)
         {
             notes.Add("Undo: no snapshot can be saved, because the cluster has no quorum.");
         }

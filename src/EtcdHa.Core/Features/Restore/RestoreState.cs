@@ -34,6 +34,9 @@ internal sealed record RestoreState(
     /// <summary>The members that leave the cluster. They are stopped if their hosts can be reached, and keep their data.</summary>
     public IReadOnlyList<EtcdMember> Dropped { get; init; } = [];
 
+    /// <summary>The snapshot that an interrupted rollback has saved; null unless the staging folder has it.</summary>
+    public string? UndoSnapshot { get; init; }
+
     public OldHosts OldHosts { get; init; } = OldHosts.None;
 
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];

@@ -4,6 +4,16 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
+/// <summary>The switches of Restore-EtcdCluster that a resumed restore needs, and that the hosts' state does not show.</summary>
+[Flags]
+internal enum RestoreSwitches
+{
+    None = 0,
+    Rollback = 1 << 0,
+    SkipHashCheck = 1 << 1,
+    AllowMissingEncryptionKey = 1 << 2,
+}
+
 /// <summary>The progress of an unfinished restore, saved on a host so that any workstation can continue it.</summary>
 /// <param name="Token">The initial-cluster-token of the restored cluster.</param>
 /// <param name="Source">Identifies the data by the snapshot's SHA-256 (or the surviving member's name), the cluster ID and the
@@ -16,6 +26,14 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
 {
     /// <summary>Whether etcd panicked on the old data. The kubelet deletes the log that shows this when the member is stopped.</summary>
     public bool WasDamaged { get; init; }
+
+    public RestoreSwitches Switches { get; init; }
+
+    /// <summary>Whether the write-ahead log is unchanged since the restore stopped the member; null if it has not stopped it.</summary>
+    public bool? HasStayedStopped { get; init; }
+
+    /// <summary>The file name of the snapshot that a rollback has saved in its staging folder; null if it has saved none.</summary>
+    public string? UndoSnapshot { get; init; }
 
     /// <summary>The snapshot's SHA-256, or the surviving member's name.</summary>
     public string SourceId => Source.Split(' ')[0];
@@ -46,13 +64,24 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
         answer => long.TryParse(answer.Value("restore-kib"), CultureInfo.InvariantCulture, out long size) ? size * 1024 : 0);
 
     /// <summary>Returns a query for the host's restore record. The result is null if there is no unfinished restore.</summary>
-    public static HostQuery<RestoreRecord?> Query(EtcdTopology topology) => new(
+    public static HostQuery<RestoreRecord?> Query(EtcdTopology topology, EtcdMember member) => new(
         $$"""
         folder={{PosixShell.Quote(Folder(topology))}}
         if [ -f "$folder/mark" ]; then
             there() { if [ -e "$folder/$1" ]; then echo yes; fi; }
             printf 'restore|%s|%s|%s|%s\n' "$(cat -- "$folder/mark")" "$(there started)" "$(there snapshot.db)" "$(there data/member)"
             printf 'restore-damaged|%s\n' "$(there damaged)"
+            for note in switches undo; do
+                if [ -f "$folder/$note" ] && read -r text < "$folder/$note"; then printf 'restore-%s|%s\n' "$note" "$text"; fi
+            done
+            if [ -e "$folder/stopped" ]; then
+                stayed=yes
+                for wal in {{PosixShell.Quote(MemberSteps.WalDirectory(topology, member))}}/*.wal; do
+                    # shellcheck disable=SC3013
+                    if [ "$wal" -nt "$folder/stopped" ]; then stayed=no; fi
+                done
+                echo "restore-stopped|$stayed"
+            fi
         fi
         """.ReplaceLineEndings("\n"),
         Read);
@@ -73,6 +102,9 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
         return new RestoreRecord(token, source, new(newest, first), started.Length > 0, file.Length > 0, data.Length > 0)
         {
             WasDamaged = answer.Value("restore-damaged") == "yes",
+            Switches = Enum.TryParse(answer.Value("restore-switches"), out RestoreSwitches switches) ? switches : RestoreSwitches.None,
+            HasStayedStopped = answer.Value("restore-stopped") is { } stayed ? stayed == "yes" : null,
+            UndoSnapshot = answer.Value("restore-undo"),
         };
     }
 }

@@ -43,7 +43,8 @@ namespace EtcdHa.Commands;
 /// servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to
 /// restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. You must restart the controller
 /// managers, schedulers and kubelets yourself. A warning shows the commands for those restarts.</para>
-/// <para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</para>
+/// <para>To resume an interrupted restore, run the same command again. Get-EtcdCluster shows that command, and how to abandon the restore
+/// instead. On another workstation, first import the cluster with Import-EtcdCluster.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild, about_EtcdHa_Rollback and

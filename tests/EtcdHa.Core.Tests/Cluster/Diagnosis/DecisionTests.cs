@@ -117,11 +117,8 @@ public sealed class DecisionTests(ITestOutputHelper output)
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
         CheckQuestions(findings);
         var model = new ModelOperator(state, facts);
-        bool isDone = !state.Hosts.Any(h => h.IsControlPlaneStopped) && state is
-        {
-            IsHealthy: true,
-            Unfinished: Unfinished.None or Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped,
-        };
+        bool isDone = !state.Hosts.Any(h => h.IsControlPlaneStopped)
+            && state is { IsHealthy: true, Unfinished: Unfinished.None or Unfinished.Repair };
         Assert.True(isDone || ClusterDiagnosis.StateOf(facts, findings) != EtcdClusterState.Ok, "the state is Ok, but the cluster is not");
         Assert.True(
             !isDone || findings.All(f => !f.IsProblem || f.Id == EtcdFindingId.NoFaultTolerance), "a healthy cluster has a problem");
@@ -133,7 +130,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
 
         foreach (EtcdFinding finding in findings.Where(f => f.IsProblem))
         {
-            foreach (EtcdAction action in finding.Actions.Where(action => model.Holds(action.Condition, hostsReturn)))
+            foreach (EtcdAction action in finding.Actions.Where(action => model.Holds(finding, action.Condition, hostsReturn)))
             {
                 trace.Add($"  {finding.Id}: {action}");
                 if (model.Run(finding, action, hostsReturn) is { } next)

@@ -39,6 +39,9 @@ internal enum Unfinished
     /// <summary>The hosts have the record of a restore, but no data has been replaced.</summary>
     RestorePrepared,
 
+    /// <summary>Like <see cref="RestorePrepared"/>, but the operator no longer wants the restore.</summary>
+    RestoreUnwanted,
+
     /// <summary>The restore has put the data in place that counts as <see cref="Data.Own"/>.</summary>
     RestoreSwapped,
     UpgradeHoldsFirst,
@@ -136,12 +139,15 @@ internal sealed record ModelCluster(ModelHost[] Hosts, Unfinished Unfinished = U
 
     /// <summary>EtcdHa neither upgrades a stacked cluster nor rotates its CA.</summary>
     public static bool CanBeStacked(Unfinished unfinished)
-        => unfinished is Unfinished.None or Unfinished.RestorePrepared or Unfinished.RestoreSwapped or Unfinished.Repair;
+        => unfinished is Unfinished.None or Unfinished.Repair || IsRestore(unfinished);
+
+    public static bool IsRestore(Unfinished unfinished)
+        => unfinished is Unfinished.RestorePrepared or Unfinished.RestoreUnwanted or Unfinished.RestoreSwapped;
 
     /// <summary>Returns the same state on control plane nodes. An unfinished restore has stopped their API servers.</summary>
     public ModelCluster Stacked()
     {
-        bool isRestoring = Unfinished is Unfinished.RestorePrepared or Unfinished.RestoreSwapped;
+        bool isRestoring = IsRestore(Unfinished);
         return With(Indexes, h => h with { IsControlPlaneStopped = isRestoring && h.Data != Data.Foreign }) with { IsStacked = true };
     }
 

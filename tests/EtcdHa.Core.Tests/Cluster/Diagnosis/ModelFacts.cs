@@ -169,8 +169,11 @@ internal static class ModelFacts
         bool isSwapped = unfinished == Unfinished.RestoreSwapped;
         string token = isSwapped ? $"token-{Data.Own}" : "token-next";
         string restoredId = EtcdIds.Hex(EtcdIds.ClusterId(installed with { InitialClusterToken = token, ClusterId = null }));
-        RestoreRecord? restore = isSwapped || unfinished == Unfinished.RestorePrepared
+        RestoreRecord? restore = ModelCluster.IsRestore(unfinished)
             ? new(token, $"{RestoredSnapshot} for {restoredId} by image", new(1, 2), isSwapped, HasFile: true, IsReady: false)
+            {
+                HasStayedStopped = etcd == Pod.NoManifest ? true : null,
+            }
             : null;
         OperationRecord[] records = unfinished switch
         {

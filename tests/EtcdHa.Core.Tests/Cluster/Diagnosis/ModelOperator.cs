@@ -13,10 +13,14 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// </summary>
 internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 {
-    public bool Holds(EtcdActionCondition condition, bool hostsReturn) => condition switch
+    public bool Holds(EtcdFinding finding, EtcdActionCondition condition, bool hostsReturn) => condition switch
     {
         EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted or EtcdActionCondition.MaintenanceIsFinished => true,
         EtcdActionCondition.NoNewerCopyExists => true,
+        EtcdActionCondition.RestoreIsWanted
+            => model.Unfinished != Unfinished.RestoreUnwanted || !Offers(finding, EtcdActionCondition.ChangeIsUnwanted),
+        EtcdActionCondition.ChangeIsUnwanted when finding.Id == EtcdFindingId.RestoreUnfinished
+            => model.Unfinished == Unfinished.RestoreUnwanted || !Offers(finding, EtcdActionCondition.RestoreIsWanted),
         EtcdActionCondition.HostCanReturn => hostsReturn || model.Hosts.Any(h => h is { IsReachable: false, Pod: Pod.Running }),
         EtcdActionCondition.HostIsGone => !hostsReturn,
         EtcdActionCondition.ProblemPersists => !CanStartsHelp(),
@@ -32,6 +36,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         Require(!model.IsStacked || !installs, "EtcdHa changes what kubeadm has installed");
         return action.Cmdlet switch
         {
+            "" when Says(action, "/restore/mark") => EndRestore(action),
             "" when model.IsStacked && Says(action, "sudo ") => OnNodes(action),
             "" when model.IsStacked && Says(action, "-Address") => RestoreOnNewHosts(),
             "" => Manual(finding, action, hostsReturn),
@@ -54,6 +59,8 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     private static void Require(bool holds, string rule) => Assert.True(holds, rule);
 
     private static bool Says(EtcdAction action, string text) => action.Description.Contains(text, StringComparison.Ordinal);
+
+    private static bool Offers(EtcdFinding finding, EtcdActionCondition condition) => finding.Actions.Any(a => a.Condition == condition);
 
     // Submits the request that the cmdlet would create from the action's parameters.
     private void Submit(ChangeRequest request, EtcdAction action)
@@ -123,13 +130,31 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             return model.With(members, h => h with { Pod = Pod.Running });
         }
 
-        if (Says(action, $"mv -n {StoppedControlPlane.Folder}/*.yaml"))
+        if (Says(action, StoppedControlPlane.Folder))
         {
             Require(members.All(i => model.Hosts[i].Data == model.Live), "an API server would use other data than the cluster's");
             return model.With(members, h => h with { IsControlPlaneStopped = false });
         }
 
         throw new XunitException($"these commands do not bring a member back: {action}");
+    }
+
+    // The commands put a manifest back only on a host that has data.
+    private ModelCluster EndRestore(EtcdAction action)
+    {
+        int[] members = Indexes(action.Members);
+        bool startsEtcd = Says(action, "mv $last");
+        bool startsApiServer = Says(action, StoppedControlPlane.Folder);
+        Require(members.Length > 0 && members.All(i => model.Hosts[i].IsUsable), "the commands are for a host that is unusable");
+        Require(
+            !(startsEtcd || startsApiServer) || members.All(i => model.Hosts[i].Data != model.Other),
+            "a host with other data than the cluster's is started");
+        ModelCluster next = model.With(members, h => h with
+        {
+            Pod = startsEtcd && h is { Pod: Pod.NoManifest, Data: not Data.Empty } ? Pod.Running : h.Pod,
+            IsControlPlaneStopped = h.IsControlPlaneStopped && !startsApiServer,
+        });
+        return next with { Unfinished = Unfinished.None };
     }
 
     // EtcdHa manages the new hosts.
@@ -222,9 +247,17 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             RollsBack = rollsBack,
         };
         Submit(request, action);
+        Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
+        if (action.Condition == EtcdActionCondition.RestoreIsWanted)
+        {
+            bool isInPlace = model.Hosts.All(h => !h.IsUsable || h.Data == Data.Own);
+            Require(model.Unfinished != Unfinished.RestoreSwapped || isInPlace, "resuming discards what the restored members have written");
+            Require(model.Unfinished == Unfinished.RestoreSwapped || action.DataLoss.Length > 0, "the data loss is not stated");
+            return;
+        }
+
         Require(model.Live is null || (rollsBack && model.Live != Data.Own), "the cluster serves the newest data");
         Require(action.DataLoss.Length > 0, "the data loss is not stated");
-        Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
         Require(
             !HasNewest(model) || (source is [var survivor] && model.Hosts[survivor].Data == Data.Own),
             "the first source is not the newest data");
@@ -238,7 +271,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private static ModelCluster Changed(ModelCluster next, EtcdAction action)
     {
-        bool isRepairOrRestore = next.Unfinished is Unfinished.Repair or Unfinished.RestorePrepared or Unfinished.RestoreSwapped;
+        bool isRepairOrRestore = next.Unfinished == Unfinished.Repair || ModelCluster.IsRestore(next.Unfinished);
         bool finishesUpgrade = action.Parameters.ContainsKey("FinishUpgrade");
         return isRepairOrRestore || finishesUpgrade ? next with { Unfinished = Unfinished.None } : next;
     }

@@ -123,7 +123,7 @@ public sealed class OtherToolFindingTests
         EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(new ModelCluster([Up, Up, Up], Unfinished.RestorePrepared).Stacked()));
 
         Assert.Equal(EtcdClusterState.AtRisk, status.State);
-        Wording.Mentions(Assert.Single(status.NextSteps).Description, "infra0, infra1, infra2", StoppedControlPlane.Folder);
+        Wording.Mentions(status.NextSteps[0].Description, "infra0, infra1, infra2", StoppedControlPlane.Folder);
     }
 
     [Theory]

@@ -44,7 +44,7 @@ public sealed class DataRestorerTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Folder + "/backup.db", "precious");
 
-        await On(host).MarkAsync("source", new(7, 900), isDamaged: false, Token);
+        await On(host).MarkAsync("source", new(7, 900), RestoreSwitches.None, isDamaged: false, Token);
 
         Assert.Equal(
             "precious",
@@ -58,7 +58,7 @@ public sealed class DataRestorerTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         DataRestorer restorer = On(host);
-        await restorer.MarkAsync("infra0", new(7, 900), isDamaged: false, Token);
+        await restorer.MarkAsync("infra0", new(7, 900), RestoreSwitches.None, isDamaged: false, Token);
         await restorer.DeleteStaleFilesAsync(Of("then"), Token);
         host.Write(Folder + "/snapshot.db", "then");
         host.Write(Folder + "/data/member/snap/db", "made of it");
@@ -74,7 +74,7 @@ public sealed class DataRestorerTests
 
         async Task<(bool, bool)> LeftAsync()
         {
-            RestoreRecord? restoreRecord = await host.Session.QueryAsync(RestoreRecord.Query(Topology), Token);
+            RestoreRecord? restoreRecord = await host.Session.QueryAsync(RestoreRecord.Query(Topology, Topology.Members[0]), Token);
             Assert.Equal(new(7, 900), restoreRecord!.Revisions);
             return (restoreRecord.HasFile, restoreRecord.IsReady);
         }
@@ -86,13 +86,36 @@ public sealed class DataRestorerTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/var/lib/etcd/member/snap/db", "new");
         DataRestorer restorer = On(host);
-        await restorer.MarkAsync("source", new(7, 900), isDamaged: false, Token);
+        await restorer.MarkAsync("source", new(7, 900), RestoreSwitches.None, isDamaged: false, Token);
         await RestoreRecord.RemoveFolderAsync(host.Session, Topology, Token);
 
         await restorer.MarkStartedAsync(Token);
         await RestoreRecord.RemoveFolderAsync(host.Session, Topology, Token);
 
         Assert.False(Directory.Exists(host[Folder]));
+    }
+
+    [Fact]
+    public async Task The_record_shows_the_switches_the_saved_snapshot_and_whether_the_member_has_run_since_its_stop()
+    {
+        const RestoreSwitches Switches = RestoreSwitches.Rollback | RestoreSwitches.SkipHashCheck;
+        const string Wal = "/var/lib/etcd/member/wal/0.wal";
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write(Wal, "old");
+        DataRestorer restorer = On(host);
+        await restorer.MarkAsync("source", new(7, 900), Switches, isDamaged: false, Token);
+        await restorer.MarkUndoAsync("snapshot-1.db", Token);
+        RestoreRecord prepared = await ReadAsync();
+        Assert.Equal((Switches, "snapshot-1.db", null), (prepared.Switches, prepared.UndoSnapshot, prepared.HasStayedStopped));
+
+        await restorer.MarkStoppedAsync(Token);
+        Assert.True((await ReadAsync()).HasStayedStopped);
+
+        File.SetLastWriteTimeUtc(host[Wal], File.GetLastWriteTimeUtc(host[Folder + "/stopped"]).AddSeconds(2));
+        Assert.False((await ReadAsync()).HasStayedStopped);
+
+        async Task<RestoreRecord> ReadAsync()
+            => (await host.Session.QueryAsync(RestoreRecord.Query(Topology, Topology.Members[0]), Token))!;
     }
 
     private static DataRestorer On(TestHost host, EtcdTopology? topology = null)

@@ -97,6 +97,9 @@ internal sealed class OperatorFolder : IDisposable
         return new(Path + suffix);
     }
 
+    /// <summary>What the scripts have written to the host, such as the plans of -WhatIf.</summary>
+    public IEnumerable<string> HostLines => _session.HostLines;
+
     public ScriptResult Run(string script, TimeSpan? timeout = null) => _session.Run(script, timeout ?? Timeout);
 
     public ScriptResult Succeed(string script, TimeSpan? timeout = null) => Run(script, timeout).RequireNoErrors();

@@ -22,12 +22,13 @@ internal sealed class Advice(Workstation workstation)
             foreach ($finding in (Get-EtcdCluster ./etcd.yaml -BackupPath '{{workstation.Backups}}').Findings) {
                 foreach ($action in $finding.Actions.Count ? $finding.Actions : @($null)) {
                     $finding.Id, $finding.Severity, $finding.Member, $action.Condition, $action.Command, ($action.Members -join ' '),
-                        "$($finding.Evidence) / $($action.Description)" -join "`t"
+                        [bool] $action.DataLoss, "$($finding.Evidence) / $($action.Description)" -join "`t"
                 }
             }
-            """).Select(line => line.Split('\t', 7)).Select(f => new AdvisedAction(f[0], f[1], f[2], f[3], f[4], f[6])
+            """).Select(line => line.Split('\t', 8)).Select(f => new AdvisedAction(f[0], f[1], f[2], f[3], f[4], f[7])
         {
             Targets = f[5].Split(' ', StringSplitOptions.RemoveEmptyEntries),
+            LosesData = f[6] == "True",
         }),
     ];
 
@@ -52,6 +53,8 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
 
     /// <summary>The names of the members that the action concerns.</summary>
     public IReadOnlyList<string> Targets { get; init; } = [];
+
+    public bool LosesData { get; init; }
 
     /// <summary>The commands of a manual task, for each target's host; empty if there are none, or if they need Kubernetes.</summary>
     public string[] ShellCommands
@@ -86,6 +89,10 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
             "HostCanReturn" => !hosts.Contains(gone),
             "NotInstalled" => now.Acknowledged.Count == 0,
             "ProblemPersists" => hasWaited,
+
+            // The operator of a sequence keeps the present data, unless a restore has already replaced it.
+            "ChangeIsUnwanted" => Finding == "RestoreUnfinished",
+            "RestoreIsWanted" => !LosesData && !Command.Contains("<snapshot>", StringComparison.Ordinal),
             _ => false,
         };
     }

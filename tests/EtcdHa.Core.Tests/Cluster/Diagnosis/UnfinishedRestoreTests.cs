@@ -1,0 +1,77 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using static EtcdHa.EtcdActionCondition;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>The advice after a restore was interrupted.</summary>
+public sealed class UnfinishedRestoreTests
+{
+    private static readonly ModelHost Up = ModelHost.Healthy;
+    private static readonly ModelHost Stopped = Up with { Pod = Pod.NoManifest };
+    private static readonly ModelCluster StoppedNodes = new ModelCluster([Stopped, Stopped, Stopped], Unfinished.RestorePrepared).Stacked();
+
+    [Fact]
+    public void A_restore_that_has_stopped_the_cluster_is_resumed_first_and_abandoned_second()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(StoppedNodes));
+
+        Assert.Equal([RestoreIsWanted, ChangeIsUnwanted], status.NextSteps.Select(step => step.Condition));
+        Assert.EndsWith("-SnapshotPath <snapshot> -ClusterName prod -Rollback", status.NextSteps[0].Command, StringComparison.Ordinal);
+        Wording.Approve([status.Findings.First(f => f.IsProblem).Evidence, .. status.NextSteps.Select(step => step.Description)]);
+    }
+
+    [Fact]
+    public void The_resume_command_has_the_known_snapshot_and_the_recorded_switches()
+    {
+        ClusterFacts facts = ModelFacts.Of(StoppedNodes, Recording(record => record with { Switches = RestoreSwitches.SkipHashCheck }));
+        SavedSnapshot known = new(facts.Snapshots[0].Content with { Sha256 = ModelFacts.RestoredSnapshot });
+
+        Assert.EndsWith(
+            "-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback -SkipHashCheck",
+            ClusterStatus.Of(facts with { Snapshots = [known] }).NextSteps[0].Command, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(null)]
+    public void Abandoning_comes_first_unless_the_members_are_known_to_have_stayed_stopped(bool? hasStayedStopped) => Assert.Equal(
+        [ChangeIsUnwanted, RestoreIsWanted],
+        Conditions(ModelFacts.Of(StoppedNodes, Recording(record => record with { HasStayedStopped = hasStayedStopped }))));
+
+    [Fact]
+    public void An_unfinished_restore_is_a_problem_although_the_cluster_has_a_quorum()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up], Unfinished.RestorePrepared));
+
+        Assert.Equal(EtcdClusterState.Degraded, ClusterStatus.Of(facts).State);
+        Assert.Equal([ChangeIsUnwanted, RestoreIsWanted], Conditions(facts));
+    }
+
+    [Fact]
+    public void A_restore_that_has_replaced_the_data_is_resumed_without_a_rollback_and_cannot_be_abandoned()
+    {
+        IReadOnlyList<EtcdAction> steps =
+            ClusterStatus.Of(ModelFacts.Of(new([Stopped, Stopped, Stopped], Unfinished.RestoreSwapped))).NextSteps;
+
+        Assert.Equal((RestoreIsWanted, "", false), (steps[0].Condition, steps[0].DataLoss, steps[0].Parameters.ContainsKey("Rollback")));
+        Assert.All(steps.Skip(1), step => Assert.Equal(ProblemPersists, step.Condition));
+    }
+
+    [Fact]
+    public void Stopped_API_servers_are_a_problem_without_a_record_and_without_a_quorum()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(StoppedNodes, host => host with { Restore = null }));
+
+        Wording.Mentions(Assert.Single(status.Findings, f => f.Id == EtcdFindingId.RestoreUnfinished).Evidence, "API server");
+        Assert.DoesNotContain(status.NextSteps, step => step.Description.Contains(StoppedControlPlane.Folder, StringComparison.Ordinal));
+    }
+
+    private static Func<InspectedHost, InspectedHost> Recording(Func<RestoreRecord, RestoreRecord> change)
+        => host => host with { Restore = change(host.Restore!) };
+
+    private static IEnumerable<EtcdActionCondition> Conditions(ClusterFacts facts)
+        => ClusterStatus.Of(facts).NextSteps.Select(step => step.Condition);
+}

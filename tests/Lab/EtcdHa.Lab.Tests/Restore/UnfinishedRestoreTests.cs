@@ -1,0 +1,113 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>An operator finds a failed rollback, or members that hang, and runs the advised commands exactly as they are printed.</summary>
+[Collection<OwnCluster>]
+public sealed class UnfinishedRestoreTests(OwnClusters clusters)
+{
+    private const string Rollback = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Rollback";
+
+    private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
+
+    [LabFact]
+    public void An_interrupted_rollback_of_stacked_etcd_is_abandoned_and_resumed_from_an_empty_folder()
+    {
+        string root = clusters.Reset();
+        using var nodes = new StackedNodes(root);
+        using var first = OperatorFolder.Import(root + "/first", "");
+
+        AbandonAndResume(root, first, () => Assert.All(nodes.Hosts, nodes.RequireIntact));
+    }
+
+    [LabFact]
+    public void An_interrupted_rollback_of_external_etcd_is_abandoned_and_resumed_from_an_empty_folder()
+    {
+        string root = clusters.Reset();
+        using var first = OperatorFolder.Build(root + "/first");
+        Hosts[0].Ctl("ctl put kept yes");
+
+        AbandonAndResume(root, first, () => Assert.All(Hosts, host => Assert.Equal("yes", host.Kept())));
+    }
+
+    [LabFact]
+    public void Members_that_wait_for_their_first_quorum_are_restored_from_the_newest_member()
+    {
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        Hosts[0].Ctl("ctl put kept yes");
+
+        // The members listen on another port than their peers expect. The restore does not keep such a manifest.
+        MemberData.WhileStopped(Hosts, "sed -i '/--listen-peer-urls/s/:2380/:2390/' /var/tmp/etcd.yaml");
+        Parallel.ForEach(Hosts, host => host.Root("until pgrep -x etcd; do sleep 0.1; done"));
+        EtcdAction restore = Step(folder, step => step.Cmdlet == "Restore-EtcdCluster", "-ThroughSsh");
+        Assert.Equal(EtcdActionCondition.ProblemPersists, restore.Condition);
+        folder.Succeed(restore.Command);
+
+        Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
+    }
+
+    private static void AbandonAndResume(string root, OperatorFolder first, Action requireIntact)
+    {
+        string backups = $"-BackupPath '{first.Path}/backups'";
+        first.Succeed("T | Backup-EtcdCluster ./backups");
+        Hosts[0].Ctl("ctl put later yes");
+        InterruptAfterStop(first);
+        using (var second = OperatorFolder.Import(root + "/second", ""))
+        {
+            EtcdAction abandon = Step(second, step => step.Condition == EtcdActionCondition.ChangeIsUnwanted, backups);
+            Parallel.ForEach(Hosts, host => host.Root(string.Join('\n', ShellAdvice.CommandsIn(abandon.Description))));
+            Parallel.ForEach(Hosts, host => host.Settle());
+            Assert.Equal("yes", Hosts[0].Ctl("ctl get later --print-value-only"));
+            RequireFinished(second, requireIntact);
+        }
+
+        InterruptAfterStop(first);
+        Assert.Contains("the interrupted run has saved", Plan(first), StringComparison.Ordinal);
+        using var third = OperatorFolder.Import(root + "/third", "");
+        EtcdAction resume = Step(third, _ => true, backups);
+        Assert.Equal(EtcdActionCondition.RestoreIsWanted, resume.Condition);
+        third.Succeed(resume.Command);
+
+        Assert.Equal("", Hosts[0].Ctl("ctl get later --print-value-only"));
+        RequireFinished(third, requireIntact);
+    }
+
+    // Without the restored data, the rollback fails just before it renames the old data, and leaves all members stopped.
+    private static void InterruptAfterStop(OperatorFolder folder)
+    {
+        const string Stopped = "/var/lib/etcd/restore/stopped";
+        const string Held = "/var/lib/etcd/restore/data";
+        Task[] holding =
+        [
+            .. Hosts.Select(host => Task.Run(() => host.Root(
+                $"until [ -e {Held} ]; do sleep 0.01; done; mv {Held} {Held}.held; until [ -e {Stopped} ]; do sleep 0.05; done", 240))),
+        ];
+        folder.Run(Rollback);
+        Task.WaitAll(holding);
+        Parallel.ForEach(Hosts, host => host.Root($"mv {Held}.held {Held}; test ! -e {MemberData.Manifest}"));
+    }
+
+    private static void RequireFinished(OperatorFolder folder, Action requireIntact)
+    {
+        EtcdClusterStatus status = LabClock.Poll(60, () => Status(folder, ""), now => now.State == EtcdClusterState.Ok);
+        Assert.True(status.State == EtcdClusterState.Ok, status.Reason);
+        requireIntact();
+        Assert.All(Hosts, host => host.Root("test ! -e /var/lib/etcd/restore; test ! -e /etc/kubernetes/manifests.stopped"));
+    }
+
+    private static string Plan(OperatorFolder folder)
+    {
+        folder.Succeed($"{Rollback} -WhatIf");
+        return string.Join('\n', folder.HostLines);
+    }
+
+    private static EtcdAction Step(OperatorFolder folder, Func<EtcdAction, bool> matches, string options)
+    {
+        EtcdClusterStatus status = LabClock.Poll(60, () => Status(folder, options), now => now.NextSteps.Any(matches));
+        Assert.True(status.NextSteps.Any(matches), $"{status.Reason}\n{string.Join('\n', status.NextSteps)}");
+        return status.NextSteps.First(matches);
+    }
+
+    private static EtcdClusterStatus Status(OperatorFolder folder, string options)
+        => folder.Succeed($"T | Get-EtcdCluster {options} -Timeout 40").As<EtcdClusterStatus>().Single();
+}
