@@ -64,6 +64,11 @@ internal sealed class FakeEtcdClient : IEtcdHealthClient
             HasNoSpaceAlarm = false;
         }
 
+        if (call.ErrorId == EtcdError.KeyListFailed)
+        {
+            throw new EtcdClusterException(call.ErrorId, endpoint, "etcdserver: permission denied");
+        }
+
         object answer = call switch
         {
             _ when typeof(T) == typeof(UidKey) => new UidKey(Running?.ClusterUid, long.MaxValue),

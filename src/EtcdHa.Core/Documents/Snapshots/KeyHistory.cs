@@ -92,6 +92,17 @@ internal sealed class KeyHistory
         return keys;
     }
 
+    /// <summary>Visits each key that exists at the revision.</summary>
+    /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
+    public void ReadCurrent(KeyVisitor visit) => Read((number, revision, record) =>
+    {
+        var entry = new EtcdEntry(revision, record);
+        if (!_outdated[number] && !entry.Key.IsEmpty && entry.Revision <= _revision)
+        {
+            visit(entry.Key, entry.Revision);
+        }
+    });
+
     /// <summary>Adds up the current and the old versions of all keys.</summary>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public KeyUsage Usage()

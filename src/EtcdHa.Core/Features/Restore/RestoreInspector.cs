@@ -21,6 +21,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     private OpenSnapshot? _snapshot;
     private RestoreSource? _source;
     private OldHosts? _oldHosts;
+    private IReadOnlyList<string>? _keyCounts;
 
     private long? _newestKnown;
 
@@ -75,13 +76,18 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             oldHosts = _oldHosts;
         }
 
+        // Only the confirmation shows the counts, so the plan after the lock does not count again.
+        EtcdQuorum? running =
+            request.RollsBack && state.Pending.Length > 0 ? await checks.FindRunningAsync(state, cancellationToken) : null;
+        _keyCounts ??= running is null ? [] : await RestoreKeyCounts.DescribeAsync(context, source, running, cancellationToken);
         return state with
         {
             NewestKnownRevision = _newestKnown.Value,
             OldHosts = oldHosts,
             UndoSnapshot = context.Staging.Snapshots.List()
                 .FirstOrDefault(path => state.Members.Any(m => state.RecordOf(m)?.UndoSnapshot == Path.GetFileName(path))),
-            Running = request.RollsBack && state.Pending.Length > 0 ? await checks.FindRunningAsync(state, cancellationToken) : null,
+            IsLive = running is not null,
+            KeyCounts = _keyCounts,
             WithoutCertificates = state switch
             {
                 { IsInPlace: true } => [],

@@ -294,7 +294,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             notes.AddRange(RestoreTopology.SettingsThatRunCode(state.Desired).Select(s => $"From the backup: {s}"));
         }
 
-        return [.. notes];
+        return [.. notes, .. state.KeyCounts];
     }
 
     // Reports a failed API server restart without throwing, so that a control plane problem cannot keep the etcd restore from finishing.

@@ -79,9 +79,17 @@ internal sealed record RestoreSource(string Id)
 
     /// <summary>Returns the keys that the API servers need to decrypt the snapshot; empty for a survivor, whose data is current.</summary>
     public IReadOnlySet<EncryptionKey> EncryptionKeys(CancellationToken cancellationToken)
-        => _encryptionKeys ??= Survivor is null && Content is { } content
-            ? new KeyHistory(File!, DataPosition.Of(content).Revision, content.Entries ?? 0, cancellationToken).EncryptionKeys()
-            : new HashSet<EncryptionKey>();
+        => _encryptionKeys ??= Survivor is null ? History(cancellationToken).EncryptionKeys() : new HashSet<EncryptionKey>();
+
+    /// <summary>Returns the reader of a snapshot's keys.</summary>
+    public KeyReader Keys(CancellationToken cancellationToken)
+    {
+        KeyHistory history = History(cancellationToken);
+        return (visit, token) => Task.Run(() => history.ReadCurrent(visit), token);
+    }
 
     public override string ToString() => Survivor is null ? Content!.Path : $"the data of {Survivor}";
+
+    private KeyHistory History(CancellationToken cancellationToken)
+        => new(File!, DataPosition.Of(Content!).Revision, Content!.Entries ?? 0, cancellationToken);
 }

@@ -14,10 +14,8 @@ namespace EtcdHa.Core.Features.Restore;
 internal sealed record RestoreState(
     EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, InspectedHost> Hosts)
 {
-    /// <summary>The cluster that the restore rolls back; null unless it has a quorum.</summary>
-    public EtcdQuorum? Running { get; init; }
-
-    public bool IsLive => Running is not null;
+    /// <summary>Whether the restore rolls back a cluster that has a quorum.</summary>
+    public bool IsLive { get; init; }
 
     /// <summary>The size of the database to restore, in bytes; 0 if it is unknown.</summary>
     public long DatabaseSize { get; init; }
@@ -36,6 +34,9 @@ internal sealed record RestoreState(
 
     /// <summary>The snapshot that an interrupted rollback has saved; null unless the staging folder has it.</summary>
     public string? UndoSnapshot { get; init; }
+
+    /// <summary>What a rollback does to the keys, as lines for the plan.</summary>
+    public IReadOnlyList<string> KeyCounts { get; init; } = [];
 
     public OldHosts OldHosts { get; init; } = OldHosts.None;
 

@@ -28,6 +28,9 @@ namespace EtcdHa.Commands;
 /// <para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the
 /// disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed
 /// with gzip, zstd or zip.</para>
+/// <para>The plan of a rollback counts the keys that it deletes, brings back and changes, by Kubernetes resource type. The cmdlet compares
+/// the revisions of the keys, and reads no values from the cluster. If the count fails or takes more than 30 seconds, the plan says so, and
+/// the rollback can still run. With -FromMember, that member must be running, and it is compared with one other member.</para>
 /// <para>All members get the topology's etcd version, and the plan names each change of version. Stacked members keep their own. Stacked
 /// members, and members whose peers have a separate CA, also keep the certificates and the kubelet settings on their hosts.</para>
 /// <para>On every host, the cmdlet restores the snapshot into a new directory next to the old data, using the restore tool in the member's

@@ -399,6 +399,15 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Wording.Mentions(await PromptAsync(Survivor with { RollsBack = true }), "Data loss");
     }
 
+    [Fact]
+    public async Task A_rollback_is_planned_although_its_keys_cannot_be_counted()
+    {
+        await BuildAsync();
+        _etcd.Running = Cluster.Topology;
+
+        Wording.Mentions(await PromptAsync(Survivor with { RollsBack = true }), "Keys: not counted", "Data loss");
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (Socket socket in _sockets)

@@ -46,6 +46,24 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
         Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
     }
 
+    [LabFact]
+    public void The_plan_of_a_rollback_counts_more_keys_than_fit_in_one_answer()
+    {
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        Hosts[0].Ctl("ctl put /registry/secrets/a/gone 1; ctl put /registry/configmaps/a/edited 1; ctl put same 1");
+        folder.Succeed("T | Backup-EtcdCluster ./backups");
+        Hosts[0].Ctl("""
+            ctl del /registry/secrets/a/gone; ctl put /registry/configmaps/a/edited 2
+            for batch in $(seq 22); do
+                { echo; for i in $(seq 120); do echo "put /registry/pods/a/$batch-$i 1"; done; printf '\n\n'; } | ctl txn > /dev/null
+            done
+            """);
+
+        Assert.Contains(
+            "Keys deleted: 2640 (pods 2640).\nKeys brought back: 1 (secrets 1).\nKeys changed: 1 (configmaps 1).", Plan(folder),
+            StringComparison.Ordinal);
+    }
+
     private static void AbandonAndResume(string root, OperatorFolder first, Action requireIntact)
     {
         string backups = $"-BackupPath '{first.Path}/backups'";
