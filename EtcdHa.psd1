@@ -17,6 +17,7 @@
         'Backup-EtcdCluster'
         'Clear-EtcdAlarm'
         'Compare-EtcdCluster'
+        'Confirm-EtcdClusterData'
         'Copy-EtcdBackup'
         'Copy-EtcdClientFiles'
         'Copy-EtcdMemberFiles'

@@ -578,7 +578,7 @@
       <maml:para>The NAME.cluster folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</maml:para>
       <maml:para>The snapshot contains every secret of the cluster. Only your user account can read the backup files. Use Protect-EtcdSnapshot to encrypt the snapshot before you copy it elsewhere.</maml:para>
       <maml:para>If the cluster has no quorum, the cmdlet still creates the backup. It also writes a warning, because a member that is isolated from the other members can have outdated data.</maml:para>
-      <maml:para>If etcd lacks the key /etcdha/cluster-uid, the cmdlet creates it, so that the snapshot identifies its cluster. If the cluster has lost data, the cmdlet warns and marks the backup with IsAfterDataLoss.</maml:para>
+      <maml:para>If etcd lacks the key /etcdha/cluster-uid, the cmdlet creates it, so that the snapshot identifies its cluster. If the cluster's history has a break, the cmdlet warns, and the backup starts a new timeline.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -1204,7 +1204,6 @@
       <maml:para>With -Recover, the cmdlet first compacts old revisions. It then defragments the members one at a time, the leader last, and checks the database sizes. Current data is never deleted. If compaction and defragmentation do not free enough space, the alarm stays active.</maml:para>
       <maml:para>A CORRUPT alarm is cleared if all members have the same data. If a member's data differs, the cmdlet reports an error that names that member. Use Repair-EtcdMember to replace that member's data and clear the alarm.</maml:para>
       <maml:para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</maml:para>
-      <maml:para>With -AcceptDataLoss, the cmdlet instead ends the finding ClusterDataLost without a restore. See about_EtcdHa_DataLoss.</maml:para>
       <maml:para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member if you use -Recover. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DatabaseFullDefrag.</maml:para>
@@ -1223,151 +1222,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Clear-EtcdAlarm</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AcceptDataLoss</maml:name>
-          <maml:description>
-            <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-          <maml:name>BackupPath</maml:name>
-          <maml:description>
-            <maml:para>With -AcceptDataLoss, the backup folders that you gave Get-EtcdCluster. The cmdlet accepts a loss only if the hosts, the staging folder or these backups show it.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -1668,30 +1522,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AcceptDataLoss</maml:name>
-        <maml:description>
-          <maml:para>The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups are kept, but count as those of another cluster. No alarm is cleared.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
-        <maml:name>BackupPath</maml:name>
-        <maml:description>
-          <maml:para>With -AcceptDataLoss, the backup folders that you gave Get-EtcdCluster. The cmdlet accepts a loss only if the hosts, the staging folder or these backups show it.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepRevision</maml:name>
@@ -2376,6 +2206,365 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
+      <command:name>Confirm-EtcdClusterData</command:name>
+      <command:verb>Confirm</command:verb>
+      <command:noun>EtcdClusterData</command:noun>
+      <maml:description>
+        <maml:para>Keeps the present data of a cluster that has gone back in time or has lost its UID key.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>Get-EtcdCluster reports ClusterDataLost if a cluster is below a revision that it had reached, or lacks the key /etcdha/cluster-uid. EtcdHa cannot know whether such a break is a loss, a rollback on purpose or a false alarm. If you need the earlier data, restore it with Restore-EtcdCluster. If the present data is correct, run this cmdlet.</maml:para>
+      <maml:para>The cmdlet records on every host that the cluster goes on with a new timeline, and writes the UID key if it is missing. It restarts nothing and deletes nothing. The cluster keeps its UID, and you can still restore the earlier backups by their file names. All members that have data must be healthy, and all hosts must be reachable.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>See about_EtcdHa_DataLoss.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Confirm-EtcdClusterData</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against changing the wrong one. If the topology has no name, specify the member names, separated by commas.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BackupPath</maml:name>
+          <maml:description>
+            <maml:para>The backup folders that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterName</maml:name>
+        <maml:description>
+          <maml:para>The name of the cluster, as a safeguard against changing the wrong one. If the topology has no name, specify the member names, separated by commas.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+        <maml:name>BackupPath</maml:name>
+        <maml:description>
+          <maml:para>The backup folders that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: Keep the data after a rollback by hand ----------</maml:title>
+        <dev:code>Confirm-EtcdClusterData ./etcd.yaml -ClusterName prod -BackupPath ./backups</dev:code>
+        <dev:remarks>
+          <maml:para>Prompts for confirmation. Afterwards, Get-EtcdCluster no longer reports the break.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>etcd disaster recovery: https://etcd.io/docs/v3.6/op-guide/recovery/</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_LastMember</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Rebuild</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Rollback</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DataLoss</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RestoreDrill</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -4840,7 +5029,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files. Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</maml:para>
-      <maml:para>Each cluster's backups are sorted by revision, so a late backup of old data does not come first. Backups from after a data loss come last.</maml:para>
+      <maml:para>The backups of a timeline are sorted by revision, so a late backup of old data does not come first. The timeline with the latest backup comes first, followed by its ancestors. Backups from after an unanswered break come later, and those of other copies of the cluster come last. To restore the cluster's own newest data, give Restore-EtcdCluster the folder.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -5775,7 +5964,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+            <maml:para>The folders to search for each cluster's backups. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -5919,7 +6108,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+            <maml:para>The folders to search for each cluster's backups. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6053,7 +6242,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+          <maml:para>The folders to search for each cluster's backups. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -19258,10 +19447,11 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A backup is kept if at least one retention parameter, such as -KeepLast or -KeepDaily, selects it. The retention parameters apply separately to the backups of each cluster ID. A restore gives a cluster a new ID, so the backups from before a restore are counted separately from the later backups.</maml:para>
-      <maml:para>The newest backup is the one with the highest revision, whatever its time. If a cluster's last backup shows that data was lost, the cmdlet warns and removes no backup of that cluster.</maml:para>
-      <maml:para>For each cluster, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it removes anything, the cmdlet verifies that backup again. If the backup is now damaged, the cmdlet keeps the next older verified backup instead.</maml:para>
-      <maml:para>To verify an encrypted backup, the cmdlet compares it with the SHA-256 hash that Protect-EtcdSnapshot recorded. An encrypted backup without a recorded hash does not count as verified. If no backup of a cluster can be verified, the cmdlet keeps all backups of that cluster.</maml:para>
+      <maml:para>A backup is kept if at least one retention parameter, such as -KeepLast or -KeepDaily, selects it. The retention parameters apply separately to the backups of each timeline. A restore starts a new timeline, and so does a break, such as a start with empty data. The backups from before are counted separately from the later ones, and therefore stay.</maml:para>
+      <maml:para>The newest backup is the one with the highest revision, whatever its time. A backup that was taken without a leader never takes the place of another backup.</maml:para>
+      <maml:para>If a cluster has had many breaks that you never answered, only the last timeline and the three others with the highest revisions keep their backups. The backups from before the first break always stay.</maml:para>
+      <maml:para>For each timeline, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it removes anything, the cmdlet verifies that backup again. If the backup is now damaged, the cmdlet keeps the next older verified backup instead.</maml:para>
+      <maml:para>To verify an encrypted backup, the cmdlet compares it with the SHA-256 hash that Protect-EtcdSnapshot recorded. An encrypted backup without a recorded hash does not count as verified. If no backup of a timeline can be verified, the cmdlet keeps all backups of that timeline.</maml:para>
       <maml:para>The cmdlet removes only backups that Backup-EtcdCluster created. When it removes a snapshot file NAME.db, it also removes the accompanying folder NAME.cluster. Files that an interrupted backup left behind are removed if they are at least one day old.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
@@ -21377,7 +21567,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SnapshotPath</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
+            <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21841,7 +22031,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SnapshotPath</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
+            <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -22282,7 +22472,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SnapshotPath</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
+            <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23401,7 +23591,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SnapshotPath</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
+            <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23841,7 +24031,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SnapshotPath</maml:name>
         <maml:description>
-          <maml:para>The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest revision is restored.</maml:para>
+          <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -24169,9 +24359,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Restore the newest backup in a folder ----------</maml:title>
-        <dev:code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster ./etcd.yaml -ClusterName prod</dev:code>
+        <dev:code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod</dev:code>
         <dev:remarks>
-          <maml:para>Get-EtcdBackup lists the newest data first. The restore records the new cluster ID in etcd.yaml.</maml:para>
+          <maml:para>Chooses the backup with the newest data of the cluster's timeline. The restore records the new cluster ID in etcd.yaml.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>

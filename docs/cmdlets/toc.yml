@@ -75,6 +75,7 @@
   items:
   - href: Get-EtcdRecoveryOption.md
   - href: Restore-EtcdCluster.md
+  - href: Confirm-EtcdClusterData.md
 - name: Upgrade and roll back
   items:
   - href: Update-EtcdCluster.md

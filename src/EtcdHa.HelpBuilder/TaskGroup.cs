@@ -84,7 +84,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link B
                 "docs/runbooks/rollback.md", "docs/runbooks/data-loss.md", "docs/runbooks/restore-drill.md"
             ],
             new("etcd disaster recovery", Etcd + "op-guide/recovery/"),
-            ["Get-EtcdRecoveryOption", "Restore-EtcdCluster"]),
+            ["Get-EtcdRecoveryOption", "Restore-EtcdCluster", "Confirm-EtcdClusterData"]),
         new(
             "Upgrade and roll back",
             ["docs/runbooks/upgrade.md"],

@@ -62,6 +62,16 @@ internal sealed class ClusterFactsReader(
         return facts;
     }
 
+    /// <summary>Counts the keys of each member that has answered. A member that fails to count them is left out.</summary>
+    public async Task<ClusterFacts> WithServedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        EtcdMember[] members = [.. facts.View.Answers.Where(row => row.MemberId is not null).Select(row => row.Member!)];
+        ServedData?[] sizes = await Task.WhenAll(members.Select(member => OrAsync(CountAsync(member), _ => null)));
+        return facts with { Served = members.Zip(sizes).Where(m => m.Second is not null).ToDictionary(m => m.First.Name, m => m.Second!) };
+
+        async Task<ServedData?> CountAsync(EtcdMember member) => await etcd.CallAsync(topology, member, ServedData.Read, cancellationToken);
+    }
+
     private async Task<ClusterFacts> WithEtcdAsync(Task<ClusterFacts> inspecting, FactParts parts, CancellationToken cancellationToken)
     {
         ClusterFacts facts = await WithDetailsAsync(await QueryAsync(inspecting, parts, cancellationToken), parts, cancellationToken);

@@ -150,7 +150,7 @@ internal sealed class ClusterGuard(
     }
 
     private bool HasRecord(InspectedHost host)
-        => host.Records.Any(r => r.ClusterId == host.ClusterId && r.Uid == Facts.Identity.Uid && r.Revision > 0);
+        => host.Records.Any(r => r.ClusterId == host.ClusterId && r.Uid == Facts.Identity.Uid && r.Revision > 0 && !r.Timeline.IsOpen);
 
     private async Task CheckAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {

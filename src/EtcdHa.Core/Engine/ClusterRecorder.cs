@@ -6,14 +6,14 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Records a cluster's UID in etcd, and its UID and revision on the hosts and in the staging folder.</summary>
+/// <summary>Records a cluster's UID in etcd, and its UID, timeline and revision on the hosts and in the staging folder.</summary>
 internal static class ClusterRecorder
 {
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Updates etcd's key and the records of the locked hosts. Does nothing without a quorum, or if the cluster has lost data, because the
-    /// records are the evidence of that loss. A failure is only a warning: the next command that changes the cluster tries again.
+    /// Updates etcd's key and the records of the locked hosts. Does nothing without a quorum. A failure is only a warning: the next command
+    /// that changes the cluster tries again.
     /// </summary>
     public static async Task UpdateAsync(ClusterContext context, CancellationToken cancellationToken)
     {
@@ -33,10 +33,12 @@ internal static class ClusterRecorder
                 await UidKey.ReadAllAsync(context.Etcd, quorum, context.Events.Verbose, cancellationToken);
             bool hasQuorum = quorum.Serving > 0;
             bool isSameCluster = quorum.ClusterId == context.Topology.ClusterId;
-            if (hasQuorum && isSameCluster && history.LossOf(quorum.ClusterId, keys) is null)
+            if (hasQuorum && isSameCluster)
             {
-                ClusterRecord record = await RecordInEtcdAsync(context, history, quorum.ClusterId!, keys, cancellationToken);
-                await WriteAsync(context, locked, [record], cancellationToken);
+                ClusterRecord record = await RecordAsync(context, history, quorum.ClusterId!, keys, cancellationToken);
+
+                // A member that is down may still have the data from before a break.
+                await WriteAsync(context, record.Timeline.IsOpen ? locked.Where(keys.ContainsKey) : locked, [record], cancellationToken);
             }
         }
         catch (EtcdHaException e)
@@ -56,27 +58,30 @@ internal static class ClusterRecorder
     }
 
     /// <summary>
-    /// Writes the UID key to etcd if it is missing, and records the revision in the staging folder. The cluster must not have lost data.
+    /// Records the timeline and the revision in the staging folder. Writes the UID key to etcd if it is missing, unless the cluster's
+    /// history has a break: the missing key is evidence of that break.
     /// </summary>
     /// <returns>The cluster's record. Its revision is 0 if etcd refused the key, for example because the database is full.</returns>
-    public static async Task<ClusterRecord> RecordInEtcdAsync(
+    public static async Task<ClusterRecord> RecordAsync(
         ClusterContext context, ClusterHistory history, string clusterId, IReadOnlyDictionary<EtcdMember, UidKey> keys,
         CancellationToken cancellationToken)
     {
-        ClusterRecord record = new(clusterId, history.Cluster.Uid!, 0) { IsRevisionReset = history.IsRevisionReset(clusterId) };
+        string uid = history.Cluster.Uid!;
+        ClusterRecord record = new(history.TimelineOf(clusterId, hasKey: true, revision: null), uid, 0);
         try
         {
-            UidKey? key = keys.Values.Where(history.HasKey).MinBy(found => found.Revision);
-            if (key is null && keys.Count > 0)
+            if (history.BreakOf(clusterId, keys) is { } broken)
             {
-                key = await context.Etcd.CallAsync(context.Topology, keys.Keys.First(), UidKey.Write(record.Uid), cancellationToken);
+                record = new(broken.Timeline, uid, broken.Revision) { HasUidKey = keys.Values.All(history.HasKey) };
+            }
+            else if (keys.Count > 0)
+            {
+                UidKey key = keys.Values.Where(history.HasKey).MaxBy(found => found.Revision)
+                    ?? await context.Etcd.CallAsync(context.Topology, keys.Keys.First(), UidKey.Write(uid), cancellationToken);
+                record = new(history.TimelineOf(clusterId, hasKey: true, key.Revision), uid, key.Revision);
             }
 
-            record = record with { Revision = key?.Revision ?? 0 };
-            if (key is not null && TopologyStore.FindStaged(context.StagingPath)?.ClusterUid == record.Uid)
-            {
-                context.Staging.Files.WriteText(context.Staging.RecordPath, $"{record}\n");
-            }
+            Stage(context, record);
         }
         catch (EtcdHaException e)
         {
@@ -85,6 +90,15 @@ internal static class ClusterRecorder
         }
 
         return record;
+    }
+
+    /// <summary>Saves a record in the staging folder, unless it has no revision or the folder belongs to another cluster.</summary>
+    public static void Stage(ClusterContext context, ClusterRecord record)
+    {
+        if (record.Revision > 0 && TopologyStore.FindStaged(context.StagingPath)?.ClusterUid == record.Uid)
+        {
+            context.Staging.Files.WriteText(context.Staging.RecordPath, $"{record}\n");
+        }
     }
 
     public static Task WriteAsync(

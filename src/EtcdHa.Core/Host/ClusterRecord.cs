@@ -1,16 +1,17 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Says which cluster an etcd cluster ID belongs to, and which revision it has reached. A host has one record for each ID that its cluster
-/// has had. The records are outside the data directory, so they survive the loss of the data.
+/// Says which cluster an etcd cluster ID belongs to, and which timeline and revision it has reached. A host has one record for each ID that
+/// its cluster has had. The records are outside the data directory, so they survive the loss of the data.
 /// </summary>
-/// <param name="Revision">A revision at which etcd had <see cref="ClusterUid.Key"/>; 0 until that key has been written.</param>
-internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision)
+/// <param name="Revision">0 until the cluster has run with this ID and has got <see cref="ClusterUid.Key"/>.</param>
+internal sealed record ClusterRecord(Timeline Timeline, string Uid, long Revision)
 {
-    /// <summary>The folder of the records. Each file is named by its cluster ID, and has the line "UID REVISION [reset]".</summary>
+    /// <summary>The folder of the records. Each file is named by its cluster ID, and has the line "UID REVISION TIMELINE HAS-KEY".</summary>
     public const string Folder = "/var/lib/etcdha/clusters";
 
     /// <summary>
@@ -19,69 +20,36 @@ internal sealed record ClusterRecord(string ClusterId, string Uid, long Revision
     /// </summary>
     public const long MinimumBump = 100_000_000;
 
-    private const string Reset = "reset";
-    private const string NodeKubeconfig = "/etc/kubernetes/kubelet.conf";
-    private const string NodeCa = "/etc/kubernetes/pki/etcd/ca.crt";
-    private const string RecordedCa = Folder + "/.ca.crt";
+    /// <summary>The shell functions <c>print_records</c> and <c>save_record</c>.</summary>
+    public static string Functions { get; }
+        = $"records={Folder} node_kubeconfig=/etc/kubernetes/kubelet.conf node_ca=/etc/kubernetes/pki/etcd/ca.crt\n"
+            + ShellScript.Load("cluster-records.sh");
 
-    /// <summary>
-    /// On a Kubernetes node, a record is ignored if the CA has been replaced since. kubeadm reset leaves the records, and the next kubeadm
-    /// init on the same address has the same cluster ID.
-    /// </summary>
     public static HostQuery<IReadOnlyList<ClusterRecord>> Query { get; } = new(
-        $$"""
-        has_recorded_ca() {
-            [ -s {{RecordedCa}} ] || return 1
-            case $(tr -d '\r\n' < {{NodeCa}}) in *"$(tr -d '\r\n' < {{RecordedCa}})"*) ;; *) return 1 ;; esac
-        }
-        for file in {{Folder}}/*; do
-            # shellcheck disable=SC3013
-            if [ -e {{NodeKubeconfig}} ] && [ {{NodeCa}} -nt "$file" ] && ! has_recorded_ca; then continue; fi
-            if [ -f "$file" ] && read -r line < "$file"; then printf 'cluster-record|%s %s\n' "${file##*/}" "$line"; fi
-        done
-
-        """.ReplaceLineEndings("\n"),
+        Functions + "print_records 'cluster-record|'",
         answer => [.. answer.Values("cluster-record").Select(Parse).OfType<ClusterRecord>()]);
 
-    /// <summary>Whether a restore could not raise the revision, so that the revisions under other cluster IDs are not comparable.</summary>
-    public bool IsRevisionReset { get; init; }
+    public string ClusterId => Timeline.ClusterId;
 
-    /// <summary>The script that saves the record. It never lowers a revision, and deletes the records of other clusters.</summary>
-    public string WriteScript => string.Create(CultureInfo.InvariantCulture, $$"""
-        mkdir -p {{Folder}}
-        known=-1
-        for file in {{Folder}}/*; do
-            if [ ! -f "$file" ] || ! read -r uid revision reset < "$file"; then continue; fi
-            if [ "$uid" != {{Uid}} ]; then rm -f -- "$file"; elif [ "${file##*/}" = {{ClusterId}} ]; then known=$revision; fi
-        done
-        if [ -e {{NodeKubeconfig}} ] && [ -f {{NodeCa}} ] && ! cmp -s {{NodeCa}} {{RecordedCa}}; then
-            cp {{NodeCa}} {{Folder}}/.new
-            sync {{Folder}}/.new
-            mv -f {{Folder}}/.new {{RecordedCa}}
-        fi
-        if ! [ "$known" -ge {{Revision}} ] 2>/dev/null; then
-            echo {{Line}} > {{Folder}}/.new
-            sync {{Folder}}/.new
-            mv -f {{Folder}}/.new {{Folder}}/{{ClusterId}}
-        fi
+    /// <summary>Whether etcd had <see cref="ClusterUid.Key"/> at the revision. It can lack the key after a break.</summary>
+    public bool HasUidKey { get; init; } = Revision > 0;
 
-        """).ReplaceLineEndings("\n");
-
-    private string Line => string.Create(CultureInfo.InvariantCulture, $"{Uid} {Revision}{(IsRevisionReset ? " " + Reset : "")}");
+    public string WriteScript => $"{Functions}save_record {this}\n";
 
     /// <summary>Parses the text of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
     public static ClusterRecord? Parse(string? text)
     {
-        if (text?.Trim().Split(' ') is not [var id, var uid, var number, .. var flags])
+        if (text?.Trim().Split(' ') is not [var id, var uid, var number, .. var rest])
         {
             return null;
         }
 
         bool hasValidIds = EtcdIds.IsHex(id) && ClusterUid.Parse(uid) is not null;
         return hasValidIds && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long revision)
-            ? new(id, uid, revision) { IsRevisionReset = flags is [Reset] }
+            ? new(Timeline.Parse(rest.FirstOrDefault(), id), uid, revision) { HasUidKey = revision > 0 && rest is not [_, "false"] }
             : null;
     }
 
-    public override string ToString() => $"{ClusterId} {Line}";
+    public override string ToString()
+        => string.Create(CultureInfo.InvariantCulture, $"{ClusterId} {Uid} {Revision} {Timeline} {(HasUidKey ? "true" : "false")}");
 }

@@ -10,18 +10,18 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     /// <summary>If only one snapshot were kept, retrying a failed upgrade would delete the one from before the first attempt.</summary>
     public const int Kept = 3;
 
-    private const string AfterLoss = "-after-data-loss.db";
+    private const string AfterBreak = "-after-break.db";
 
     /// <summary>Returns the paths of the fully downloaded snapshots, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
 
-    /// <summary>Returns the snapshots that are not marked with <see cref="MarkAfterLoss"/>, newest first.</summary>
-    public IEnumerable<string> WithoutLoss() => List().Where(path => !IsAfterLoss(path));
+    /// <summary>Returns the snapshots that are not marked with <see cref="MarkAfterBreak"/>, newest first.</summary>
+    public IEnumerable<string> WithoutBreak() => List().Where(path => !IsAfterBreak(path));
 
-    /// <summary>Renames a snapshot that lacks data which the cluster had before, and returns the new path.</summary>
-    public static string MarkAfterLoss(string path)
+    /// <summary>Renames a snapshot that may lack data which the cluster had before, and returns the new path.</summary>
+    public static string MarkAfterBreak(string path)
     {
-        string marked = Path.ChangeExtension(path, null) + AfterLoss;
+        string marked = Path.ChangeExtension(path, null) + AfterBreak;
         FileRetry.Move(path, marked, overwrite: true);
         return marked;
     }
@@ -34,13 +34,13 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
         return Path.Combine(folder.Path, name);
     }
 
-    /// <summary>Deletes safety snapshots until <see cref="Kept"/> remain: first those from after a data loss, then the oldest.</summary>
+    /// <summary>Deletes safety snapshots until <see cref="Kept"/> remain: first those from after a break, then the oldest.</summary>
     /// <param name="verified">The snapshot that was just saved and verified. This snapshot is kept regardless of its timestamp.</param>
     /// <param name="inUse">A snapshot that is being restored. It is kept in addition.</param>
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Prune(string verified, string? inUse = null) =>
     [
-        .. List().ExceptBy([Path.GetFileName(verified), Path.GetFileName(inUse)], Path.GetFileName).OrderBy(IsAfterLoss)
+        .. List().ExceptBy([Path.GetFileName(verified), Path.GetFileName(inUse)], Path.GetFileName).OrderBy(IsAfterBreak)
             .Skip(Kept - 1).SelectMany(folder.Files.Delete),
     ];
 
@@ -48,10 +48,10 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Remove() => [.. Files().SelectMany(folder.Files.Delete)];
 
-    private static bool IsAfterLoss(string path) => path.EndsWith(AfterLoss, StringComparison.Ordinal);
+    private static bool IsAfterBreak(string path) => path.EndsWith(AfterBreak, StringComparison.Ordinal);
 
     private IEnumerable<string> Files() => folder.Files.Entries(folder.Path).Where(path => Name().IsMatch(Path.GetFileName(path)));
 
-    [GeneratedRegex(@"\Asnapshot-[0-9]{8}T[0-9]{6}Z(-after-data-loss)?\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"\Asnapshot-[0-9]{8}T[0-9]{6}Z(-after-break)?\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Name();
 }

@@ -21,8 +21,11 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>Whether the member had a leader. A member without a leader may have had much older data than the other members.</summary>
     public bool HasLeader { get; init; } = true;
 
-    /// <summary>Whether the cluster was known to have lost data when the backup was taken. Earlier backups then have that data.</summary>
-    public bool IsAfterDataLoss { get; init; }
+    /// <summary>
+    /// The timeline of the data, preceded by its ancestors, such as <c>a1,b2:restore:1200</c>. Only revisions of the same timeline are
+    /// comparable. Null if the cluster ID is unknown. See about_EtcdHa_Concepts.
+    /// </summary>
+    public string? Timeline { get; init; }
 
     /// <summary>When the backup was taken, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }

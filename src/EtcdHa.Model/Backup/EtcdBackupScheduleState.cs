@@ -9,6 +9,11 @@ public enum EtcdBackupScheduleState
     /// <summary>The state of the scheduled backups is unknown, because a host could not be inspected.</summary>
     Unknown,
 
+    /// <summary>
+    /// The cluster's history has a break, so the new backups may lack data that the earlier ones have. They are still taken and copied.
+    /// </summary>
+    TimelineBreak,
+
     /// <summary>A host could not copy a backup to other storage, or lacks something that it needs for the next copy.</summary>
     CopyFailing,
 

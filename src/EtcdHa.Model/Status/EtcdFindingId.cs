@@ -18,7 +18,10 @@ public enum EtcdFindingId
     /// <summary>Several hosts each serve a cluster of their own, as after a restore by hand without the cluster flags.</summary>
     SeparateClusters,
 
-    /// <summary>The cluster has a quorum, but lacks data that it had before, as after a start with empty data directories.</summary>
+    /// <summary>
+    /// The cluster has a quorum, but its history has a break: it has gone back in time, or has lost its UID key. This is a loss of data, or
+    /// a rollback on purpose.
+    /// </summary>
     ClusterDataLost,
 
     /// <summary>EtcdHa could not determine whether the cluster has a quorum.</summary>
@@ -131,6 +134,9 @@ public enum EtcdFindingId
 
     /// <summary>The cluster's newest backup on the workstation is not verified.</summary>
     BackupUnverified,
+
+    /// <summary>A backup has the cluster's UID, but is from a copy that was restored elsewhere, such as a rehearsal.</summary>
+    BackupOfCopy,
 
     /// <summary>A host cannot copy its scheduled backups to other storage.</summary>
     BackupNotCopied,

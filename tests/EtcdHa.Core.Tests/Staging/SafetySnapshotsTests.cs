@@ -22,7 +22,7 @@ public sealed class SafetySnapshotsTests
     }
 
     [Fact]
-    public void Snapshots_from_after_a_data_loss_are_pruned_before_an_older_one()
+    public void Snapshots_from_after_a_break_are_pruned_before_an_older_one()
     {
         using var files = new TemporaryFolder();
         SafetySnapshots snapshots = new StagingFolder(files["staging"]).Snapshots;
@@ -32,11 +32,11 @@ public sealed class SafetySnapshotsTests
             File.WriteAllText(path, "secrets");
         }
 
-        string[] marked = [.. paths[1..3].Select(SafetySnapshots.MarkAfterLoss)];
+        string[] marked = [.. paths[1..3].Select(SafetySnapshots.MarkAfterBreak)];
 
         snapshots.Prune(paths[3]);
 
         Assert.Equal([paths[3], marked[1], paths[0]], snapshots.List());
-        Assert.Equal([paths[3], paths[0]], snapshots.WithoutLoss());
+        Assert.Equal([paths[3], paths[0]], snapshots.WithoutBreak());
     }
 }

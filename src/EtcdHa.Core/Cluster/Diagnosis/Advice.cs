@@ -63,7 +63,7 @@ internal sealed class Advice(ClusterFacts facts)
             return proposal;
         }
 
-        return facts.HostOf(member)?.ClusterId is not null && facts.DataLoss is not null
+        return facts.HostOf(member)?.ClusterId is not null && facts.Break is not null
             ? Proposals.DiscardingDataOf(proposal, member)
             : proposal;
     }

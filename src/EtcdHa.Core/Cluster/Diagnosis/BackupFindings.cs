@@ -1,6 +1,9 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Snapshots;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -27,6 +30,23 @@ internal static class BackupFindings
             .Where(b => facts.Identity.Owns(ClusterIdentity.Of(b)) != Ownership.Foreign);
     }
 
+    /// <summary>Returns what distinguishes a backup from those of another timeline: its hosts, its time and its size.</summary>
+    public static string Describe(EtcdBackup backup)
+    {
+        IEnumerable<string> hosts = backup.Topology?.Members.Select(member => member.Address) ?? [backup.Source];
+        return $"hosts {string.Join(", ", hosts)}, {Describe(backup.Snapshot, backup)}";
+    }
+
+    /// <param name="backup">The backup that the snapshot is part of, if any.</param>
+    public static string Describe(EtcdSnapshot snapshot, EtcdBackup? backup)
+    {
+        // The timer does not count the keys.
+        long revision = DataPosition.Of(snapshot).Revision;
+        string size = snapshot.Keys is { } keys ? new ServedData(revision, keys).ToString()
+            : string.Create(CultureInfo.InvariantCulture, $"{EtcdHealthText.Size(snapshot.Length)} at revision {revision}");
+        return backup is null ? size : string.Create(CultureInfo.InvariantCulture, $"{size}, from {backup.Time.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
+    }
+
     public static IEnumerable<EtcdFinding> OfVerification(Advice advice)
     {
         if (Own(advice.Facts).MaxBy(b => b.Time) is { IsVerified: false } newest)
@@ -42,7 +62,7 @@ internal static class BackupFindings
         if (facts.Schedule is { } schedule)
         {
             IEnumerable<EtcdFinding> copies = schedule.Hosts.Where(h => h.CopyError is not null).Select(h => OfCopy(advice, h));
-            return schedule.State is EtcdBackupScheduleState.Ok or EtcdBackupScheduleState.CopyFailing
+            return schedule.State is EtcdBackupScheduleState.Ok or EtcdBackupScheduleState.TimelineBreak or EtcdBackupScheduleState.CopyFailing
                 ? copies : copies.Prepend(OfSchedule(advice, schedule));
         }
 

@@ -30,6 +30,11 @@ internal static class ClusterDiagnosis
             return [.. AccessFindings.OfLocks(advice, found), .. found, .. NotCheckedFindings.Of(advice)];
         }
 
+        if (facts.IsReverted && !UnfinishedRule.IsRestoring(facts))
+        {
+            return [DataFindings.OfReverted(advice), .. NotCheckedFindings.Of(advice)];
+        }
+
         // An interrupted restore or membership change also makes the topology differ from the hosts. Finishing it updates the topology.
         EtcdFinding[] restore = [.. UnfinishedRestore.Findings(advice)];
         EtcdFinding[] memberChange = [.. UnfinishedFindings.OfMemberChange(advice)];
@@ -60,6 +65,7 @@ internal static class ClusterDiagnosis
             .. KubeadmConfigFindings.Of(advice),
             .. BackupFindings.Of(advice),
             .. BackupFindings.OfVerification(advice),
+            .. DataFindings.OfCopies(advice),
             .. restore.Length + memberChange.Length > 0 ? [] : DriftFindings.Of(advice),
             .. NotCheckedFindings.Of(advice).DistinctBy(f => (f.Member, f.Evidence)),
         ];

@@ -32,16 +32,40 @@ internal static class DataFindings
     public static IEnumerable<EtcdFinding> OfDataLoss(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        if (facts.DataLoss is { } loss)
+        if (facts.Break is { } broken)
         {
-            Proposal accept = advice.Commands.AcceptDataLoss().If(EtcdActionCondition.DataIsUnwanted, "the lost data is not needed");
+            Proposal keep = advice.Commands.KeepData().If(
+                EtcdActionCondition.PresentDataIsWanted, "the rollback was on purpose, or the earlier data is not needed");
             yield return advice.Finding(
-                ClusterDataLost, Critical, null, $"the cluster has lost data: {loss.Evidence}", RestoreAdvice.Of(advice).Append(accept));
+                ClusterDataLost, Critical, null,
+                $"the cluster may have lost data: {broken.Evidence}. It now has {RestoreAdvice.PresentData(facts)}{ExpiryWarning(facts)}",
+                RestoreAdvice.Of(advice).Prepend(keep).OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep));
         }
         else if (facts is { UidKeyError: { } error, UidKeys.Count: 0 } && !AccessFindings.IsAuthError(error))
         {
             yield return advice.Finding(CheckFailed, NotChecked, null, $"the cluster was not checked for lost data: {error}");
         }
+    }
+
+    /// <summary>Reports hosts that run an earlier cluster ID. Until the topology has that ID, their data cannot be examined.</summary>
+    public static EtcdFinding OfReverted(Advice advice) => advice.Finding(
+        ClusterDataLost, Critical, null,
+        $"the cluster has gone back in time: its hosts run the cluster ID {advice.Facts.RunningClusterId}, from before the restore that "
+            + $"created the ID {advice.Facts.ClusterId}{ExpiryWarning(advice.Facts)}",
+        advice.Commands.Refresh().Noting("The later timeline stays on record, and the status then shows both sides."));
+
+    public static IEnumerable<EtcdFinding> OfCopies(Advice advice)
+    {
+        ClusterFacts facts = advice.Facts;
+        return from backup in (facts.Backups ?? []).Concat(facts.Snapshots.Select(s => s.Backup).OfType<EtcdBackup>())
+               let copy = KnownRevision.Of(backup)
+               where facts.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours && facts.History.RelationOf(copy) == Relation.Elsewhere
+               group backup by copy.Timeline!.Name into timeline
+               let best = timeline.MaxBy(backup => backup.Revision)!
+               select advice.Finding(
+                   BackupOfCopy, Info, null,
+                   $"{Path.GetFileName(best.Path)} is from a restored copy of this cluster, such as a rehearsal: "
+                       + $"{BackupFindings.Describe(best)}. A restore uses that copy only if you name the file");
     }
 
     public static IEnumerable<EtcdFinding> OfConsistency(Advice advice)
@@ -120,4 +144,9 @@ internal static class DataFindings
     // The topology counts only if the host was not inspected, because it may have a quota that has not been applied yet.
     private static long QuotaOf(ClusterFacts facts, EtcdMember member)
         => facts.HostOf(member)?.Etcd.Quota ?? EtcdQuota.Of(facts.Topology, member);
+
+    private static string ExpiryWarning(ClusterFacts facts)
+        => facts.OwnHosts.Select(host => host.AppliedSettings.Schedule).Append(facts.Topology.BackupSchedule).Any(s => s?.Copy is not null)
+            ? ". The timer goes on copying backups, so suspend the expiry of the off-site copies until you have decided"
+            : "";
 }

@@ -63,11 +63,6 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     /// <param name="data">The words after "You lose".</param>
     public Proposal Discarding(string data, EtcdActionCondition condition, string clause) => If(condition, clause) with { DataLoss = data };
 
-    /// <summary>Returns a copy of a proposal that gives up data, with more data to give up. The condition stays.</summary>
-    public Proposal AlsoDiscarding(string data) => DataLoss.Length > 0
-        ? this with { DataLoss = $"{DataLoss}, and {data}" }
-        : throw new InvalidOperationException("The proposal discards no data.");
-
     /// <summary>Returns a copy whose description ends with a sentence about a side effect.</summary>
     public Proposal Noting(string sentence) => this with { Description = $"{Description} {sentence}" };
 

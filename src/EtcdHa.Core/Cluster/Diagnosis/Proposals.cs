@@ -263,16 +263,15 @@ internal sealed class Proposals(ClusterFacts facts)
         return WithRestoreSwitches(lost.Length == 0 ? restore : restore.With("LostMember", lost));
     }
 
-    /// <summary>Returns the command that gives a cluster with lost data a new UID.</summary>
-    public Proposal AcceptDataLoss()
+    /// <summary>Returns the command that ends a break without a restore.</summary>
+    public Proposal KeepData()
     {
-        IReadOnlyList<EtcdBackup> backups = facts.Backups ?? [.. facts.Snapshots.Select(s => s.Backup).OfType<EtcdBackup>()];
-        Proposal accept = new("Keep the current data, and give the cluster a new UID.", "Clear-EtcdAlarm")
+        Proposal keep = new("Keep the present data. The earlier backups stay.", "Confirm-EtcdClusterData")
         {
-            Arguments = [("AcceptDataLoss", Topology.ToString())],
-            Request = new AcceptDataLossRequest(Topology.Members, backups),
+            Arguments = [("ClusterName", Topology.ToString())],
+            Request = new KeepDataRequest(Topology.Members, facts.Backups ?? [], facts.Snapshots),
         };
-        return facts.BackupFolder is { } folder ? accept.With("BackupPath", folder) : accept;
+        return facts.BackupFolder is { } folder ? keep.With("BackupPath", folder) : keep;
     }
 
     private bool CanRefreshFrom(InspectedHost host)

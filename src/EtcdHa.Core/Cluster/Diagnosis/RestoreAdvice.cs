@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 
@@ -47,6 +48,14 @@ internal static class RestoreAdvice
             _ => null,
         };
         return task is null ? null : $"First {task}. {Advice.AsEvidence(refusal!.Message)}.";
+    }
+
+    /// <summary>Describes the data that a cluster with a break serves.</summary>
+    public static string PresentData(ClusterFacts facts)
+    {
+        ServedData? data = facts.UidKeys.Where(key => key.Value.Revision == facts.Break!.Revision)
+            .Select(key => facts.Served.GetValueOrDefault(key.Key.Name)).FirstOrDefault();
+        return data?.ToString() ?? string.Create(CultureInfo.InvariantCulture, $"revision {facts.Break!.Revision}");
     }
 
     private static Proposal? Prerequisite(Advice advice)
@@ -101,6 +110,7 @@ internal static class RestoreAdvice
     }
 
     private static Proposal OnNewHosts(Advice advice) => Losing(
+        advice.Facts,
         Proposals.Manual(
             "Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for each of "
                 + $"{Proposals.Names(advice.Facts.Topology.Members)}. See about_EtcdHa_DisasterRecovery."),
@@ -116,16 +126,18 @@ internal static class RestoreAdvice
             return [];
         }
 
-        return facts.Snapshots.Where(s => facts.OwnerOf(s) == Ownership.Ours && s.Content.Integrity == EtcdSnapshotIntegrity.Verified)
-            .OrderByDescending(snapshot => facts.History.RankOf(snapshot.Revision)).Take(1)
-            .Select(s => Losing(advice.Commands.RestoreAlone(last, s.Content.Path), "writes made since the snapshot"));
+        Source[] sources = [.. Sources(advice).Concat(Unidentified(advice)).Where(source => source.Snapshot is not null)];
+        return sources.DistinctBy(source => facts.History.RelationOf(source.Copy))
+            .Select(source => Question(facts, source, sources, Alone(source.Snapshot!)));
+
+        Proposal Alone(SavedSnapshot saved) => WithSwitches(facts, saved, advice.Commands.RestoreAlone(last, saved.Content.Path));
     }
 
     // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
     private static IEnumerable<Proposal> OfLastSurvivor(Advice advice)
         => Survivors(advice.Facts).Where(_ => !advice.Facts.CanLock)
             .OrderBy(h => advice.Facts.IsDamaged(h.Member)).ThenByDescending(Position).Take(1)
-            .Select(h => Losing(advice.Commands.RestoreAlone(h.Member), OfMember(advice, h.Member).DataLoss));
+            .Select(h => Losing(advice.Facts, advice.Commands.RestoreAlone(h.Member), OfMember(advice, h.Member).DataLoss));
 
     // Sorts by etcd revision and then by Raft index, never by file time. The Raft index alone is unreliable, because a restore resets it.
     private static (long? Revision, ulong? Index) Position(InspectedHost host) => (host.Position?.Revision, host.Position?.Index);
@@ -133,46 +145,78 @@ internal static class RestoreAdvice
     private static IEnumerable<Proposal> Restores(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        ClusterHistory history = facts.History;
-        Source[] all = Sources(advice);
-        Source[] sources = [.. all.Where(source => facts.DataLoss is not null || !history.IsAfterLoss(source.Copy))];
-        long? newest = Survivors(facts).Select(facts.RevisionOf).OfType<KnownRevision>().Where(known => !history.IsAfterLoss(known))
-            .Append(history.Highest).Max(known => known?.Revision);
+        Source[] sources = [.. Sources(advice), .. Unidentified(advice)];
+        ILookup<bool, Source> isOwn = sources.ToLookup(source => facts.History.RelationOf(source.Copy) >= Relation.RolledBack);
         InspectedHost[] doubtful = facts.NeedsRollback ? [] : [.. Survivors(facts).Where(h => IsDoubtful(facts, h))];
+        Proposal[] better = [.. Unavailable(advice, isOwn[true].FirstOrDefault()?.Copy)];
         Proposal[] intact =
         [
-            .. sources.Select(source => Losing(source.Restore, source.Restore.DataLoss + RevisionRange(source.Copy, newest))),
+            .. isOwn[true].Select(Ask),
             .. doubtful.Where(h => !facts.IsDamaged(h.Member)).Select(h => OfMember(advice, h.Member)),
         ];
-        Proposal[] better = [.. Unavailable(advice, sources.FirstOrDefault()?.Copy)];
         IEnumerable<Proposal> restores =
         [
             .. intact.Select(restore => better.Length == 0 ? restore
                 : restore.If(EtcdActionCondition.ProblemPersists, "the newer backup cannot be used")),
-            .. Unidentified(advice),
+            .. isOwn[false].Select(Ask),
         ];
+        bool hasSource = better.Length + intact.Length > 0 || sources.Any(source => facts.History.RelationOf(source.Copy) == Relation.Unknown);
 
         // etcd also panics on a valid database that is older than its write-ahead log. The restore verifies the database first.
         return
         [
             .. better,
-            .. (better.Length > 0 ? restores : restores.DefaultIfEmpty(OfUnknownSnapshot(advice))).Select(WithWritesOfRunningMembers),
-            .. all.Except(sources).Select(source => Losing(source.Restore, "all data from before the cluster started empty"))
-                .Select(restore => restore.If(EtcdActionCondition.DataIsUnwanted, "you need only what was written since the data loss")),
+            .. hasSource ? restores : restores.Prepend(OfUnknownSnapshot(advice)),
             .. doubtful.Where(h => facts.IsDamaged(h.Member)).OrderByDescending(Position)
                 .Select(h => OfMember(advice, h.Member).If(EtcdActionCondition.ProblemPersists, "no other data is recent enough")),
         ];
 
-        // The histories have diverged, so even a snapshot with a higher revision can lack the writes of the running members.
-        Proposal WithWritesOfRunningMembers(Proposal restore)
-        {
-            if (facts.ServesSeparateClusters)
-            {
-                return restore.If(EtcdActionCondition.DataIsUnwanted, "the writes to the separate clusters are saved or not needed");
-            }
+        Proposal Ask(Source source) => Question(facts, source, sources, source.Restore);
+    }
 
-            return facts.NeedsRollback ? restore.AlsoDiscarding("the current data, which is saved as a snapshot") : restore;
+    // Adds what only the operator knows about a source. Between two timelines, only the operator chooses.
+    private static Proposal Question(ClusterFacts facts, Source source, Source[] all, Proposal restore)
+    {
+        ClusterHistory history = facts.History;
+        Relation relation = history.RelationOf(source.Copy);
+        string writes = source.Snapshot is null ? "writes that had not reached this member" : "writes made since the snapshot";
+        writes += RevisionRange(source.Copy, relation == Relation.History ? history.Highest : null);
+        if (relation == Relation.AfterBreak)
+        {
+            return restore.Discarding(
+                $"the data from before the break, and {writes}", EtcdActionCondition.PresentDataIsWanted,
+                "you need the data from after the cluster went back in time or started empty");
         }
+
+        restore = facts.Break is null && all.Any(other => history.RelationOf(other.Copy) == Relation.AfterBreak)
+            ? restore.Discarding(
+                $"{writes}, and the data from after the break", EtcdActionCondition.EarlierDataIsWanted,
+                "you need the data from before the cluster went back in time or started empty")
+            : Losing(facts, restore, writes);
+        if (relation != Relation.Unknown || source.Snapshot is not { } snapshot)
+        {
+            return restore;
+        }
+
+        string members = string.Join(", ", snapshot.Content.Members.SelectMany(member => member.PeerUrls));
+        return restore.If(
+            EtcdActionCondition.SnapshotIsOfThisCluster, $"the snapshot of the members at {members} is from this cluster, not from a copy");
+    }
+
+    // The histories of a running cluster and the source have diverged, so even a source with a higher revision lacks some writes.
+    private static Proposal Losing(ClusterFacts facts, Proposal restore, string writes)
+    {
+        if (facts.ServesSeparateClusters)
+        {
+            return restore.Discarding(
+                $"{writes}, and the data of all sides, which is renamed", EtcdActionCondition.DataIsUnwanted, "no side has the correct data");
+        }
+
+        return facts.Break is null
+            ? restore.Discarding(writes, EtcdActionCondition.NoNewerCopyExists, "you have no newer copy of the data")
+            : restore.Discarding(
+                $"{writes}, and the present data ({PresentData(facts)}), which is saved as a snapshot",
+                EtcdActionCondition.EarlierDataIsWanted, "you need the earlier data more than the present data");
     }
 
     private static bool IsDoubtful(ClusterFacts facts, InspectedHost host)
@@ -183,29 +227,31 @@ internal static class RestoreAdvice
     {
         ClusterFacts facts = advice.Facts;
         ClusterHistory history = facts.History;
-        DataLoss? loss = facts.DataLoss;
+        TimelineBreak? loss = facts.Break;
         IEnumerable<Source> sources =
         [
             .. from host in Survivors(facts)
                where !facts.ServesSeparateClusters && !IsDoubtful(facts, host)
                let copy = facts.RevisionOf(host)!
                where loss is null || copy.HasUidKey == true || copy.Revision > loss.Revision
-               select new Source(OfMember(advice, host.Member), copy, Position(host).Index),
+               select new Source(advice.Commands.RestoreFrom(host.Member), copy, Position(host).Index),
             .. from key in facts.UidKeys
                where loss is not null && history.HasKey(key.Value) && facts.UidKeys.Values.Any(other => !history.HasKey(other))
-               select new Source(OfMember(advice, key.Key), new(key.Value.Revision, $"the data of {key.Key}", null), null),
+               select new Source(advice.Commands.RestoreFrom(key.Key), new(key.Value.Revision, $"the data of {key.Key}", history.Current), null),
             .. from snapshot in facts.Snapshots
                where facts.OwnerOf(snapshot) == Ownership.Ours && snapshot.Revision.Revision > KnownRevision.Empty
-               select new Source(OfSnapshot(advice, snapshot), snapshot.Revision, snapshot.Content.ConsistentIndex),
+               select OfSnapshot(advice, snapshot, facts.RevisionOf(snapshot)),
         ];
         return [.. sources.Where(source => Helps(history, loss, source.Copy)).OrderByDescending(s => (history.RankOf(s.Copy), s.Index))];
     }
 
-    private static bool Helps(ClusterHistory history, DataLoss? loss, KnownRevision copy) => loss switch
+    private static bool Helps(ClusterHistory history, TimelineBreak? loss, KnownRevision copy) => history.RelationOf(copy) switch
     {
-        null => true,
-        { HasOldData: true } => !copy.IsAfterDataLoss && copy.Revision > loss.Revision,
-        _ => !history.IsAfterLoss(copy),
+        Relation.Elsewhere => false,
+
+        // A break of an ancestor has been answered by a restore.
+        Relation.AfterBreak => loss is null && history.Current!.Is(copy.Timeline!.Accepted),
+        _ => loss is not { HasOldData: true } || copy.Revision > loss.Revision,
     };
 
     // Returns the step that makes a backup usable if it is better than every source: a download, or a decryption.
@@ -213,7 +259,6 @@ internal static class RestoreAdvice
     {
         ClusterFacts facts = advice.Facts;
         ClusterHistory history = facts.History;
-        DataLoss? loss = facts.DataLoss;
         IEnumerable<Source> backups =
         [
             .. from host in facts.OwnHosts
@@ -232,9 +277,13 @@ internal static class RestoreAdvice
                let decrypt = Proposals.Manual($"Decrypt {backup.Path} with Unprotect-EtcdSnapshot, and then run this command again.")
                select new Source(decrypt, KnownRevision.Of(backup), null),
         ];
-        return backups.Where(b => Helps(history, loss, b.Copy))
-            .Where(b => best is null || history.RankOf(b.Copy).CompareTo(history.RankOf(best)) > 0)
+        // Without a quorum, the operator must also see the best backup from after a break, to choose between both sides.
+        return backups.Where(b => Helps(history, facts.Break, b.Copy) && history.RelationOf(b.Copy) != Relation.Unknown)
+            .Where(b => best is null || history.RankOf(b.Copy).CompareTo(history.RankOf(best)) > 0 || IsBestAfterBreak(b.Copy))
             .OrderByDescending(b => history.RankOf(b.Copy)).Take(1).Select(b => b.Restore);
+
+        bool IsBestAfterBreak(KnownRevision copy) => copy.Timeline!.Is(history.Tree.Open.MaxBy(open => open.Number))
+            && !facts.Snapshots.Select(facts.RevisionOf).Any(own => copy.Timeline!.Is(own.Timeline) && own.Revision >= copy.Revision);
     }
 
     private static Proposal OfMember(Advice advice, EtcdMember survivor)
@@ -249,44 +298,49 @@ internal static class RestoreAdvice
                 $"writes after revision {position.Revision}; the restore verifies the member's database before it replaces any data"),
             _ => "writes that had not reached this member",
         };
-        return Losing(advice.Commands.RestoreFrom(survivor), loss);
+        return Losing(advice.Facts, advice.Commands.RestoreFrom(survivor), loss);
     }
 
-    private static Proposal Losing(Proposal restore, string data)
-        => restore.Discarding(data, EtcdActionCondition.NoNewerCopyExists, "you have no newer copy of the data");
-
-    private static Proposal OfSnapshot(Advice advice, SavedSnapshot saved)
+    private static Source OfSnapshot(Advice advice, SavedSnapshot saved, KnownRevision copy)
     {
-        EtcdSnapshot snapshot = saved.Content;
-        string note = saved.Backup is { HasLeader: false } ? ", which was taken without a leader" : "";
-        Proposal restore = OfFile(advice, $"Restore the cluster from the snapshot {Path.GetFileName(snapshot.Path)}{note}.", snapshot.Path);
-        return snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? restore : restore.With("SkipHashCheck", true);
+        string path = saved.Content.Path;
+        string note = saved.Backup is { HasLeader: false } ? ", taken without a leader" : "";
+        string content = BackupFindings.Describe(saved.Content, saved.Backup) + note;
+        Proposal restore = advice.Commands.Restore($"Restore the snapshot {Path.GetFileName(path)} ({content}).", SnapshotPath, path);
+        return new(WithSwitches(advice.Facts, saved, restore), copy, saved.Content.ConsistentIndex) { Snapshot = saved };
+    }
+
+    private static Proposal WithSwitches(ClusterFacts facts, SavedSnapshot saved, Proposal restore)
+    {
+        restore = saved.Content.Integrity == EtcdSnapshotIntegrity.Verified ? restore : restore.With("SkipHashCheck", true);
+        return facts.OwnerOf(saved) == Ownership.Ours ? restore : restore.With(Proposals.SourceCluster, saved.Identity.Name);
     }
 
     // A shared name or address only selects the snapshots to ask the operator about. Their revisions say nothing about this cluster.
-    private static IEnumerable<Proposal> Unidentified(Advice advice) =>
+    private static IEnumerable<Source> Unidentified(Advice advice) =>
         from snapshot in advice.Facts.Snapshots
         let topology = advice.Facts.Topology
-        let members = snapshot.Content.Members
         where advice.Facts.OwnerOf(snapshot) == Ownership.Unknown
-            && members.Any(old => topology.Members.Any(m => m.Name == old.Name || old.PeerUrls.Contains(m.PeerUrl(topology))))
+            && snapshot.Content.Members.Any(old => topology.Members.Any(m => m.Name == old.Name || old.PeerUrls.Contains(m.PeerUrl(topology))))
         orderby snapshot.Revision.Revision descending
-        select OfSnapshot(advice, snapshot).With(Proposals.SourceCluster, snapshot.Identity.Name).If(
-            EtcdActionCondition.SnapshotIsOfThisCluster,
-            $"the members at {string.Join(", ", members.SelectMany(m => m.PeerUrls))} belonged to this cluster");
+        select OfSnapshot(advice, snapshot, snapshot.Revision with { Timeline = null });
 
-    private static Proposal OfUnknownSnapshot(Advice advice) => OfFile(
-        advice,
-        "Restore the cluster from a backup, because no reachable member has its data. To compare your backups, run "
-            + "Get-EtcdRecoveryOption with -BackupPath.",
-        new Placeholder("snapshot"));
-
-    private static Proposal OfFile(Advice advice, string description, object path)
-        => Losing(advice.Commands.Restore(description, SnapshotPath, path), "writes made since the snapshot");
+    private static Proposal OfUnknownSnapshot(Advice advice)
+    {
+        string reason = advice.Facts.NeedsRollback ? "" : ", because no reachable member has usable data";
+        Proposal restore = advice.Commands.Restore(
+            $"Restore the cluster from a backup{reason}. To list your backups here, add -BackupPath.", SnapshotPath,
+            new Placeholder("snapshot"));
+        return Losing(advice.Facts, restore, "writes made since the snapshot");
+    }
 
     private static string RevisionRange(KnownRevision copy, long? newest) => string.Create(
         CultureInfo.InvariantCulture, $" (after revision {copy.Revision}{(newest > copy.Revision ? $", up to at least {newest}" : "")})");
 
     /// <param name="Index">The Raft index, which decides between copies with the same revision.</param>
-    private sealed record Source(Proposal Restore, KnownRevision Copy, ulong? Index);
+    private sealed record Source(Proposal Restore, KnownRevision Copy, ulong? Index)
+    {
+        /// <summary>Null for the data of a member.</summary>
+        public SavedSnapshot? Snapshot { get; init; }
+    }
 }

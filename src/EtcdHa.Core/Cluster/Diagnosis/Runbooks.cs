@@ -22,7 +22,7 @@ internal static class Runbooks
         MemberStopped or MemberDataUnavailable => "HostMaintenance",
         AlarmActive or DatabaseNearQuota or DiskSpaceLow => "DatabaseFullDefrag",
         CertificateExpiring or CertificateExpired or CertificateInvalid => "RenewExpiredCertificates",
-        BackupMissing or BackupUnverified => "Backup",
+        BackupMissing or BackupUnverified or BackupOfCopy => "Backup",
         BackupNotCopied => "OffsiteBackup",
         _ => "CheckHealth",
     };

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -68,17 +70,23 @@ internal sealed partial record ClusterFacts
     /// <summary>Why a healthy voter is missing from <see cref="UidKeys"/>; null if none is.</summary>
     public string? UidKeyError { get; init; }
 
+    /// <summary>The size of each answering member's data, by member name. Read only if the operator may have to choose data.</summary>
+    public IReadOnlyDictionary<string, ServedData> Served { get; init; } = ImmutableDictionary<string, ServedData>.Empty;
+
     public bool AreHostsSkipped => !Parts.HasFlag(FactParts.Hosts);
 
     /// <summary>Whether the topology's cluster has no quorum, and its hosts serve separate clusters instead.</summary>
     public bool ServesSeparateClusters
         => RespondingClusterId is not null && RespondingClusterId != ClusterId && SeparateClusters.Count > 0;
 
-    /// <summary>The evidence that the running cluster has lost data; null if there is none.</summary>
-    public DataLoss? DataLoss => HasQuorum && !UidKeys.Keys.All(IsForeign) ? History.LossOf(Quorum.ClusterId, UidKeys) : null;
+    /// <summary>The break in the running cluster's history; null if there is none.</summary>
+    public TimelineBreak? Break => HasQuorum && !UidKeys.Keys.All(IsForeign) ? History.BreakOf(Quorum.ClusterId, UidKeys) : null;
+
+    /// <summary>Whether the hosts run this cluster as it was before the restore that gave the topology its cluster ID.</summary>
+    public bool IsReverted => IsOtherCluster && RunningClusterId is { } running && ClusterId is { } id && Timelines.IsBefore(running, id);
 
     /// <summary>Whether a restore must stop members that serve clients.</summary>
-    public bool NeedsRollback => ServesSeparateClusters || DataLoss is not null;
+    public bool NeedsRollback => ServesSeparateClusters || Break is not null;
 
     public EtcdQuorum Quorum => View.Quorum;
 
@@ -145,13 +153,13 @@ internal sealed partial record ClusterFacts
 
     /// <summary>Returns the revision in the database of an unhealthy member; null if it is unknown.</summary>
     public KnownRevision? RevisionOf(InspectedHost host) => host.Position is { } position && !IsHealthy(host.Member)
-        ? new(position.Revision, $"the data of {host.Member}", host.ClusterId) { HasUidKey = host.HasUidKey }
+        ? new(position.Revision, $"the data of {host.Member}", TimelineOf(host)) { HasUidKey = host.HasUidKey, IsFromCluster = true }
         : null;
 
     /// <summary>Checks whether a member is down and has data that the running members have lost. Its start would mix both.</summary>
     public bool HoldsLostData(EtcdMember member)
     {
-        if (DataLoss is not { } loss || HostOf(member) is not { } host)
+        if (Break is not { } loss || HostOf(member) is not { } host)
         {
             return false;
         }
@@ -199,4 +207,12 @@ internal sealed partial record ClusterFacts
     public EtcdHostException? HostRefusal(IEnumerable<EtcdMember> members, NextStartRule.Check check) => members.Select(HostOf)
         .Where(host => host is not null && RoleOf(host) != HostRole.Foreign)
         .Select(host => check(host!.HostName, Topology, host.Member, host.Etcd)).FirstOrDefault(refusal => refusal is not null);
+
+    // Only the host's own record shows that its data is from after a break. A member that was down may have the data from before it.
+    private Timeline? TimelineOf(InspectedHost host)
+    {
+        Timeline? recorded = host.Records.FirstOrDefault(record => record.ClusterId == host.ClusterId)?.Timeline;
+        Timeline? known = Timelines.Current?.Lineage.FirstOrDefault(timeline => timeline.ClusterId == host.ClusterId);
+        return recorded is { IsOpen: true } ? recorded : known ?? recorded ?? (host.ClusterId is { } id ? new(id) : null);
+    }
 }

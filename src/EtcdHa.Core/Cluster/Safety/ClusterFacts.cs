@@ -69,9 +69,12 @@ internal sealed partial record ClusterFacts(
         ??= ClusterHistory.Of(Identity, Staged.Record, Hosts.Select(host => (host.Member, host.Records, host.Backups)));
 
     /// <summary>The recorded revisions, and those of the backups on the workstation and of the unhealthy members' databases.</summary>
-    public ClusterHistory History => Cached.History ??= RecordedHistory.With(Backups ?? [])
-        .With(Snapshots.Where(s => OwnerOf(s) == Ownership.Ours).Select(s => s.Revision))
+    public ClusterHistory History => Cached.History ??= Timelines
+        .With(Snapshots.Where(s => OwnerOf(s) == Ownership.Ours).Select(RevisionOf))
         .With(Members.Select(RevisionOf).OfType<KnownRevision>());
+
+    /// <summary>Whether most hosts have a record of the cluster. A restore that stopped the cluster would have left its own there.</summary>
+    public bool HasMostRecords => Hosts.Count(host => host.Records.Any(record => record.Uid == Identity.Uid)) >= Majority;
 
     /// <summary>Whether the cluster has ever had a quorum.</summary>
     public bool IsBootstrapped
@@ -107,6 +110,11 @@ internal sealed partial record ClusterFacts(
     /// <summary>The command line that updates the topology and the staging folder from the hosts.</summary>
     public string Refresh => CommandText.Refresh(Topology, Staged.Path);
 
+    // Everything that names its timeline itself.
+    private ClusterHistory Timelines => Cached.Timelines ??= RecordedHistory
+        .With([.. Backups ?? [], .. Snapshots.Select(snapshot => snapshot.Backup).OfType<EtcdBackup>()])
+        .At(ClusterId, followsRestores: !HasMostRecords && RunningClusterId is null);
+
     private Conclusions Cached => Cache.GetValue(this, facts => new(facts.FindIdentity()));
 
     public InspectedHost? HostOf(EtcdMember member) => Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
@@ -127,6 +135,19 @@ internal sealed partial record ClusterFacts(
     }
 
     public Ownership OwnerOf(SavedSnapshot snapshot) => Identity.Owns(snapshot.Identity);
+
+    /// <summary>Returns a snapshot's revision. A snapshot from another tool has a timeline if its member IDs show exactly one.</summary>
+    public KnownRevision RevisionOf(SavedSnapshot snapshot)
+    {
+        if (snapshot.Revision.Timeline is not null)
+        {
+            return snapshot.Revision;
+        }
+
+        bool hasOwnMember = snapshot.Content.Members.Any(member => Identity.UniqueValues.Contains(member.Id));
+        string id = hasOwnMember && ClusterId is not null ? ClusterId : snapshot.Identity.ClusterIds[0];
+        return snapshot.Revision with { Timeline = Timelines.Tree.OnlyOneWith(id) };
+    }
 
     /// <summary>Checks whether a host has data of this cluster, whether current or from before a restore.</summary>
     public bool HasOwnData(InspectedHost host)
@@ -226,6 +247,8 @@ internal sealed partial record ClusterFacts(
         public ClusterIdentity Identity => identity;
 
         public ClusterHistory? RecordedHistory { get; set; }
+
+        public ClusterHistory? Timelines { get; set; }
 
         public ClusterHistory? History { get; set; }
 

@@ -22,6 +22,9 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     /// <summary>The absolute path of the snapshot; null for a survivor, or if the operator has yet to choose the snapshot.</summary>
     public string? SnapshotPath { get; init; }
 
+    /// <summary>Whether the snapshot came from a folder or from the pipeline, so that the operator has not named its file.</summary>
+    public bool IsSnapshotUnnamed { get; init; }
+
     /// <summary>The name of the member whose data is restored; null for a snapshot.</summary>
     public string? Survivor { get; init; }
 

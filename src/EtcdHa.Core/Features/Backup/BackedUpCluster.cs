@@ -1,11 +1,12 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>The cluster that answers at the topology's addresses: its identity, and whether it has lost data.</summary>
+/// <summary>The cluster that answers at the topology's addresses: its identity, and whether its history has a break.</summary>
 /// <param name="Keys">The UID key of each healthy voter.</param>
 internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History, IReadOnlyDictionary<EtcdMember, UidKey> Keys)
 {
@@ -15,7 +16,7 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
     /// <summary>Null if no member answers and the topology has no UID.</summary>
     public string? Uid => History.Cluster.Uid;
 
-    public DataLoss? Loss => History.LossOf(Id, Keys);
+    public TimelineBreak? Break => History.BreakOf(Id, Keys);
 
     /// <param name="hosts">The answers of the reachable hosts, for <see cref="ClusterRecorder.HistoryOf"/>.</param>
     /// <param name="caSha256">The fingerprint of the hosts' CA; null if unknown.</param>
@@ -44,5 +45,16 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
 
     /// <summary>Checks whether a member still has the data that most members have lost.</summary>
     public bool HasKeptData(EtcdMember member)
-        => Loss is not null && Keys.TryGetValue(member, out UidKey? key) && History.HasKey(key) && !Keys.Values.All(History.HasKey);
+        => Break is not null && Keys.TryGetValue(member, out UidKey? key) && History.HasKey(key) && !Keys.Values.All(History.HasKey);
+
+    /// <summary>Returns the timeline of a member's snapshot. It can differ from that of most members.</summary>
+    public Timeline TimelineOf(EtcdMember member, string clusterId, EtcdSnapshot snapshot)
+    {
+        if (Break is { } broken && Keys.ContainsKey(member) && !HasKeptData(member))
+        {
+            return broken.Timeline;
+        }
+
+        return History.TimelineOf(clusterId, snapshot.ClusterUid == Uid, Keys.GetValueOrDefault(member)?.Revision);
+    }
 }

@@ -52,7 +52,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // Download the latest backup too. After a data loss, only that backup has the current data, and it stops the retention here.
+        // Download the latest backup too. After a break, only that backup has the present data.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup)
             .TakeWhile(b => ClusterOf(b) == ClusterOf(newest[0].Backup))
@@ -150,7 +150,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         context.Events.Progress(member, "Checking the snapshot");
 
         // Members that have lost data, or that were restored since, would call a good backup different.
-        bool isComparable = cluster.Loss is null && backup.ClusterId == cluster.Id;
+        bool isComparable = cluster.Break is null && backup.ClusterId == cluster.Id;
         EtcdSnapshot snapshot = await _inspector.CheckAsync(
             isComparable ? cluster.View : null, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         if (snapshot.Sha256 != sha256)
@@ -163,7 +163,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         return _inspector.Describe(member, backup.Time, backup.ClusterId, uid, snapshot) with
         {
             HasLeader = backup.HasLeader,
-            IsAfterDataLoss = backup.IsAfterDataLoss,
+            Timeline = backup.Timeline.ToString(),
         };
     }
 }

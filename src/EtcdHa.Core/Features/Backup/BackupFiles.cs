@@ -152,11 +152,13 @@ internal sealed partial class BackupFiles(string snapshotPath)
         EtcdSnapshotFinding[] findings = hasChanged
             ? [new(EtcdSnapshotFault.Truncated, $"the file has {length} bytes, but the backup's recorded size is {backup.Length} bytes")]
             : [.. backup.Snapshot.Findings];
+        string? id = backup.ClusterId is { } text && EtcdIds.IsHex(text) ? text : null;
         return backup with
         {
             Path = path,
-            ClusterId = backup.ClusterId is { } id && EtcdIds.IsHex(id) ? id : null,
+            ClusterId = id,
             ClusterUid = ClusterUid.Parse(backup.ClusterUid),
+            Timeline = id is null ? null : Timeline.Parse(backup.Timeline, id).ToString(),
             Snapshot = backup.Snapshot with
             {
                 Path = path,

@@ -31,10 +31,9 @@ internal sealed class BackupInspector(ClusterContext context)
         BackedUpCluster cluster = await BackedUpCluster.ObserveAsync(
             context, view, [.. found.Answers], ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256,
             Directory.Exists(folder) ? BackupFiles.FindIn(folder) : [], cancellationToken);
-        if (cluster.Loss is { } loss)
+        if (cluster.Break is { } broken)
         {
-            context.Events.Warning(
-                $"The cluster has lost data: {loss.Evidence}. Keep the earlier backups, and run Get-EtcdCluster with -BackupPath.");
+            context.Events.Warning($"The cluster's history has a break: {broken.Evidence}. Run Get-EtcdCluster with -BackupPath.");
         }
 
         return cluster;

@@ -1,5 +1,7 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.BackupTimer;
 
 namespace EtcdHa.Core.Features.Backup;
 
@@ -10,9 +12,6 @@ namespace EtcdHa.Core.Features.Backup;
 /// <param name="Weekly">The same for ISO weeks in UTC.</param>
 internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Weekly)
 {
-    /// <summary>A backup from the future was taken with a wrong clock, so it is not the cluster's last backup.</summary>
-    public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
-
     /// <summary>Groups backups by cluster, and sorts each group so that the newest data comes first.</summary>
     public static IEnumerable<EtcdBackup[]> ByCluster(IEnumerable<EtcdBackup> backups) =>
         from backup in backups
@@ -21,69 +20,28 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         select ClusterHistory.BestFirst(cluster, KnownRevision.Of, b => b.Time).ToArray();
 
     /// <summary>
-    /// Returns the backups that the retention policy does not keep. The backups of each cluster ID are counted separately, and the intact
-    /// one with the highest revision is always kept. All are kept if none is intact, or while the cluster has lost data.
+    /// Returns the backups that the retention policy does not keep. The backups of each timeline are counted separately, and the intact one
+    /// with the highest revision is always kept. All are kept if none is intact. Scripts/backup-retention.sh has the same rules.
     /// </summary>
     /// <param name="isIntact">Checks whether a backup that was verified earlier is still intact.</param>
-    /// <param name="warn">Receives a warning for each cluster that has lost data.</param>
-    public IReadOnlyList<EtcdBackup> SelectForDeletion(
-        IReadOnlyList<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact, Action<string> warn)
+    public IReadOnlyList<EtcdBackup> SelectForDeletion(IReadOnlyList<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact)
     {
+        Dictionary<string, bool> known = [];
         List<EtcdBackup> outdated = [];
         foreach (EtcdBackup[] cluster in ByCluster(backups))
         {
-            if (ShowingDataLoss(cluster, backups) is { } late)
+            ILookup<string?, EtcdBackup> timelines = cluster.ToLookup(backup => KnownRevision.Of(backup).Timeline?.Name);
+            string[] surplus = [.. SurplusBreaks(cluster, timelines)];
+            foreach (IGrouping<string?, EtcdBackup> timeline in timelines)
             {
-                warn($"No backup of {late.Cluster} is removed, because {late.Path} lacks data that the cluster had before. "
-                    + "Run Get-EtcdCluster with -BackupPath.");
-                continue;
+                // The second list has only the backups with a leader, so that the others cannot displace them.
+                EtcdBackup[] withLeader = [.. timeline.Where(backup => backup.HasLeader)];
+                IEnumerable<EtcdBackup> kept = KeptOf([.. timeline], IsReliable).Concat(KeptOf(withLeader, IsReliable));
+                outdated.AddRange(surplus.Contains(timeline.Key) ? timeline : timeline.Except(kept));
             }
-
-            outdated.AddRange(cluster.GroupBy(b => b.ClusterId).SelectMany(same => SelectForDeletionInCluster([.. same], isIntact)));
         }
 
         return outdated;
-    }
-
-    // Returns the cluster's last backup with a leader if it lacks earlier data. An accepted loss continues with the same ID and a new UID.
-    private EtcdBackup? ShowingDataLoss(EtcdBackup[] cluster, IEnumerable<EtcdBackup> all)
-    {
-        // A backup that has the snapshot of another cluster is not in the group, but still shows that this cluster has lost data.
-        IEnumerable<EtcdBackup> marked = all.Where(b => b.IsAfterDataLoss && b.ClusterUid == ClusterIdentity.Of(cluster[0]).Name);
-        if (cluster.Concat(marked).Where(b => b.HasLeader && b.Time < Now.AddHours(1)).MaxBy(b => b.Time) is not { } last)
-        {
-            return null;
-        }
-
-        bool isLossAccepted =
-            all.Any(b => b.ClusterId == last.ClusterId && b.Time > last.Time && b.ClusterUid != (last.ClusterUid ?? b.ClusterUid));
-        if (isLossAccepted)
-        {
-            return null;
-        }
-
-        KnownRevision revision = KnownRevision.Of(last);
-        bool isBehind = cluster.Any(b => b.ClusterId == last.ClusterId && KnownRevision.Of(b).Revision > revision.Revision);
-        ClusterHistory history = new ClusterHistory(new(Uid: null)).With(cluster.Select(KnownRevision.Of));
-        return isBehind || history.IsAfterLoss(revision) ? last : null;
-    }
-
-    private EtcdBackup[] SelectForDeletionInCluster(EtcdBackup[] backups, Func<EtcdBackup, bool> isIntact)
-    {
-        Dictionary<string, bool> known = [];
-        EtcdBackup[] older = [.. backups.Skip(Math.Max(1, Last))];
-        if (older.Length == 0 || Array.Find(backups, IsReliable) is not { } newest)
-        {
-            return [];
-        }
-
-        return
-        [
-            .. older.Where(b => b != newest)
-                .Except(NewestOfEach(Hourly, time => time.ToString("yyyy-MM-dd HH", CultureInfo.InvariantCulture)))
-                .Except(NewestOfEach(Daily, time => time.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)))
-                .Except(NewestOfEach(Weekly, time => $"{ISOWeek.GetYear(time)}-{ISOWeek.GetWeekOfYear(time)}")),
-        ];
 
         bool IsReliable(EtcdBackup backup)
         {
@@ -95,10 +53,38 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
 
             return isReliable;
         }
+    }
+
+    // Returns the ended timelines that began with an unanswered break, except for a few. Each wipe of a node starts one.
+    private static IEnumerable<string> SurplusBreaks(EtcdBackup[] cluster, ILookup<string?, EtcdBackup> timelines)
+    {
+        Timeline[] all = [.. cluster.Select(backup => KnownRevision.Of(backup).Timeline).OfType<Timeline>()];
+        return new TimelineTree(all).Open
+            .Where(open => all.Any(later => later.ClusterId == open.ClusterId && later.Number > open.Number))
+            .OrderByDescending(open => (timelines[open.Name].Max(backup => backup.Revision), open.Number))
+            .GroupBy(open => open.ClusterId).SelectMany(sameId => sameId.Skip(BackupScript.KeptBreaks)).Select(open => open.Name);
+    }
+
+    private EtcdBackup[] KeptOf(EtcdBackup[] backups, Func<EtcdBackup, bool> isReliable)
+    {
+        int last = Math.Max(1, Last);
+        if (backups.Length <= last || backups.FirstOrDefault(isReliable) is not { } best)
+        {
+            return backups;
+        }
+
+        return
+        [
+            best,
+            .. backups.Take(last),
+            .. NewestOfEach(Hourly, time => time.ToString("yyyy-MM-dd HH", CultureInfo.InvariantCulture)),
+            .. NewestOfEach(Daily, time => time.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)),
+            .. NewestOfEach(Weekly, time => $"{ISOWeek.GetYear(time)}-{ISOWeek.GetWeekOfYear(time)}"),
+        ];
 
         // Prefers the newest intact backup of each period. Otherwise a damaged backup could be kept while intact ones are deleted.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)
             => backups.GroupBy(b => period(b.Time.UtcDateTime)).Take(count).Select(g => g.Count() == 1 ? g.First()
-                : g.FirstOrDefault(IsReliable) ?? g.FirstOrDefault(b => b.IsVerified) ?? g.First());
+                : g.FirstOrDefault(isReliable) ?? g.FirstOrDefault(b => b.IsVerified) ?? g.First());
     }
 }

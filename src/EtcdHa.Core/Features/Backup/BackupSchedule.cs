@@ -246,12 +246,15 @@ internal sealed class BackupSchedule(ClusterContext context)
             { IsEnabled: false } => EtcdBackupScheduleState.Missing,
             { HasFailed: true } => EtcdBackupScheduleState.Failing,
             { CopyError: not null } => EtcdBackupScheduleState.CopyFailing,
+            { HasOpenBreak: true } => EtcdBackupScheduleState.TimelineBreak,
             _ => EtcdBackupScheduleState.Ok,
         };
         string reason = state switch
         {
             EtcdBackupScheduleState.Missing => "the backup timer is not running",
             EtcdBackupScheduleState.CopyFailing => found.CopyError!,
+            EtcdBackupScheduleState.TimelineBreak
+                => "the cluster's history has a break; suspend the expiry of off-site copies, and run Get-EtcdCluster",
             _ => found.StatusMessage ?? "the backup has not run yet",
         };
         IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);

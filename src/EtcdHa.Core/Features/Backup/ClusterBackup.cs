@@ -75,9 +75,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 
         // Another UID in the key may be the one that other operators use. Only a command that also writes the hosts' records replaces it.
         bool hasOtherKey = cluster.Keys.Values.Any(key => key.Uid is not null && !cluster.History.HasKey(key));
-        if (cluster is { Loss: null, Id: { } id } && !hasOtherKey)
+        if (cluster.Id is { } id && (!hasOtherKey || cluster.Break is not null))
         {
-            await ClusterRecorder.RecordInEtcdAsync(context, cluster.History, id, cluster.Keys, cancellationToken);
+            await ClusterRecorder.RecordAsync(context, cluster.History, id, cluster.Keys, cancellationToken);
         }
 
         string path = Path.Combine(folder, BackupWriter.SnapshotName);
@@ -119,7 +119,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 return _inspector.Describe(member, time, clusterId, uid, snapshot) with
                 {
                     HasLeader = order[i].ServingState == EtcdServingState.Serving,
-                    IsAfterDataLoss = cluster.Loss is not null && !cluster.HasKeptData(member),
+                    Timeline = clusterId is null ? null : cluster.TimelineOf(member, clusterId, snapshot).ToString(),
                 };
             }
             catch (Exception e) when (e is EtcdClusterException or EtcdSshException && i + 1 < order.Length)

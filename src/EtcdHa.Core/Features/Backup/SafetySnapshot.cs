@@ -36,14 +36,14 @@ internal static class SafetySnapshot
 
         // An earlier snapshot may be the best copy of data that the cluster has lost.
         Dictionary<EtcdMember, UidKey> content = new() { [source] = new(saved.ClusterUid, DataPosition.Of(saved).Revision) };
-        bool isAfterLoss = context.Guard?.Facts.History.LossOf(rows.First(row => row.Member == source).ClusterId, content) is not null;
-        if (isAfterLoss)
+        bool isAfterBreak = context.Guard?.Facts.History.BreakOf(rows.First(row => row.Member == source).ClusterId, content) is not null;
+        if (isAfterBreak)
         {
-            path = SafetySnapshots.MarkAfterLoss(path);
+            path = SafetySnapshots.MarkAfterBreak(path);
         }
 
         context.Events.Verbose($"Saved a snapshot of {source} as {path}.");
-        if (!isAfterLoss)
+        if (!isAfterBreak)
         {
             foreach (string old in snapshots.Prune(path, keep))
             {

@@ -17,7 +17,11 @@ internal sealed record FoundMember(EtcdClusterMember Entry, EtcdMember Via, Obse
 /// <summary>The topology of an existing cluster, with the certificates for its staging folder.</summary>
 /// <param name="Hosts">The members' hosts that could be inspected.</param>
 internal sealed record ImportedCluster(
-    EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<string> Warnings, IReadOnlyList<ObservedHost> Hosts);
+    EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<string> Warnings, IReadOnlyList<ObservedHost> Hosts)
+{
+    /// <summary>The record for the staging folder, if the old topology was the only evidence of a later timeline; otherwise null.</summary>
+    public ClusterRecord? Record { get; init; }
+}
 
 /// <summary>
 /// Reads the topology of an existing cluster from its hosts, and changes nothing. It chooses the cluster, reads the member list, and

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Staging;
 
@@ -72,11 +73,29 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
         Warnings.AddRange(members.Where(m => m.Host is null).Select(
             m => $"The settings and certificates of member {m.Entry.Name} were not refreshed from its host. Reason: {Describe(m.Via)}."));
-        return Result(TopologyRules.Validate(topology).Topology, ca, members, own);
+        return Result(TopologyRules.Validate(topology).Topology, ca, members, own) with { Record = LaterTimeline(stale, topology, own) };
     }
 
     protected override EtcdMember GuessHost(EtcdClusterMember entry)
         => Given.Members.FirstOrDefault(m => IsAt(m, entry)) ?? LikeListedMember(entry, keepsHostKeyPolicy: true);
+
+    // If the hosts have gone back to a time before the topology's restore, the status must still be able to report that.
+    private ClusterRecord? LaterTimeline(EtcdTopology stale, EtcdTopology refreshed, ObservedHost[] hosts)
+    {
+        if (stale is not { ClusterId: { } laterId, ClusterUid: { } uid } || uid != refreshed.ClusterUid || laterId == refreshed.ClusterId)
+        {
+            return null;
+        }
+
+        ClusterHistory history = new ClusterHistory(new(uid)).With("a host", hosts.SelectMany(host => host.Records));
+        if (Context.Staging.Record?.ClusterId == laterId || !history.IsBefore(refreshed.ClusterId!, laterId))
+        {
+            return null;
+        }
+
+        Timeline running = history.TimelineOf(refreshed.ClusterId!, hasKey: true, revision: null);
+        return new(running.Next(laterId, number: 0, TimelineOrigin.Restore, revision: 0), uid, KnownRevision.Empty);
+    }
 
     // A host that has lost its member stays listed if it still has an API server, as it does in a migration.
     private EtcdTopology WithoutFormerNodes(EtcdTopology refreshed)

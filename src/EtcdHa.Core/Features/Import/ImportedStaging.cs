@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;
@@ -37,7 +38,8 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
 
     /// <summary>Writes the staging folder. After an interruption, it is safe to call this method again.</summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>.</exception>
-    public void Write(DateTimeOffset now)
+    /// <param name="record">The record to save; null to keep the folder's record.</param>
+    public void Write(DateTimeOffset now, ClusterRecord? record = null)
     {
         using StagingLock held = StagingLock.Take(folder.Path);
         IReadOnlyList<EtcdMember> before = TopologyStore.FindStaged(folder.Path)?.Members ?? [];
@@ -47,6 +49,11 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
         }
 
         bool wasRenewed = topology.Members.Any(IsReplaced);
+        if (record is not null)
+        {
+            _files.WriteText(folder.RecordPath, $"{record}\n");
+        }
+
         TopologyStore.WriteStaged(topology, folder.Path);
         WriteCa();
         foreach (EtcdMember member in topology.Members)

@@ -81,9 +81,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
         // The record of the old ID identifies a host that misses the restore.
         string uid = state.Desired.ClusterUid!;
-        ClusterRecord restored = new(state.Desired.ClusterId!, uid, 0) { IsRevisionReset = _tools.Values.Any(t => !t.CanBumpRevision) };
-        ClusterRecord[] records = context.Topology.ClusterId is { } old ? [restored, new(old, uid, 0)] : [restored];
+        IEnumerable<Timeline?> timelines = [state.Timeline, context.Topology.ClusterId is { } old ? OldTimeline(old) : null];
+        ClusterRecord[] records = [.. timelines.OfType<Timeline>().Select(timeline => new ClusterRecord(timeline, uid, 0))];
         await ClusterRecorder.WriteAsync(context, state.Pending, records, cancellationToken);
+
+        Timeline OldTimeline(string id) => state.Timeline!.Lineage.FirstOrDefault(timeline => timeline.ClusterId == id) ?? new(id);
     }
 
     /// <summary>Saves the data that a rollback is about to discard.</summary>

@@ -84,6 +84,8 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         {
             NewestKnownRevision = _newestKnown.Value,
             OldHosts = oldHosts,
+            Timeline = origin.TimelineOf(state with { OldHosts = oldHosts }, await SourceRevisionAsync(state, cancellationToken)),
+            SourceRelation = origin.SourceRelation,
             UndoSnapshot = context.Staging.Snapshots.List()
                 .FirstOrDefault(path => state.Members.Any(m => state.RecordOf(m)?.UndoSnapshot == Path.GetFileName(path))),
             IsLive = running is not null,
@@ -216,6 +218,9 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
 
         return found;
     }
+
+    private Task<long> SourceRevisionAsync(RestoreState state, CancellationToken cancellationToken)
+        => NewestKnownAsync(state, [.. state.Pending.Where(member => member == state.Source.Survivor)], cancellationToken);
 
     // Another restore may have come after the interrupted one. Resuming would then reuse revisions that clients have seen.
     private async Task<bool> HasPassedRevisionAsync(RestoreState resumed, CancellationToken cancellationToken)

@@ -1,4 +1,7 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 
@@ -25,20 +28,48 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
     public string? Uid => context.Topology.ClusterUid ?? Restored.Uid ?? (Owner == Ownership.Ours && !request.IsCopy ? Found?.Uid : null);
 
     /// <summary>The highest revision in the cluster's records and in its backups beside the snapshot; 0 if none is known.</summary>
-    public long HighestRevision
+    public long HighestRevision => History.HighestServed;
+
+    /// <summary>How the snapshot is related to the cluster's timeline; null unless it is part of one of the cluster's backups.</summary>
+    public Relation? SourceRelation => OwnBackup is { } backup ? History.RelationOf(backup) : null;
+
+    private KnownRevision? OwnBackup => source.Backup is { } backup && Owner == Ownership.Ours && !request.IsCopy ? KnownRevision.Of(backup) : null;
+
+    private ClusterHistory History => field ??= ReadHistory();
+
+    /// <summary>Returns the timeline that the restore starts.</summary>
+    /// <param name="sourceRevision">0 if it is unknown.</param>
+    public Timeline TimelineOf(RestoreState state, long sourceRevision)
     {
-        get
+        string id = state.Desired.ClusterId!;
+        Timeline? parent = request.IsCopy ? null : History.Current ?? OwnBackup?.Timeline?.Keep();
+        if (parent is null || parent.ClusterId == id)
         {
-            ClusterHistory history = context.Guard?.Facts.History ?? new(Restored);
-            bool hasNeighbors = source.Backup is not null && !request.IsCopy;
-            return history.With(hasNeighbors ? BackupFiles.FindIn(Path.GetDirectoryName(source.Backup!.Path)!) : []).Highest?.Revision ?? 0;
+            return parent ?? new(id);
         }
+
+        // An operator who restores a backup from after a break has chosen that side.
+        if (OwnBackup?.Timeline is { IsOpen: true } chosen && parent.Is(chosen.Parent))
+        {
+            parent = chosen.Keep();
+        }
+
+        return parent.Next(id, number: 0, StopsParent(state) ? TimelineOrigin.Restore : TimelineOrigin.Fork, sourceRevision);
     }
 
     /// <summary>Checks that the data is the cluster's own, or that the operator has named its cluster.</summary>
-    /// <exception cref="EtcdClusterException"><c>RestoreSourceForeign</c>, <c>RestoreSourceUnidentified</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>RestoreSourceForeign</c>, <c>RestoreSourceUnidentified</c>,
+    /// <c>RestoreSourceIsCopy</c>.</exception>
     public void RequireAllowed()
     {
+        if (request.IsSnapshotUnnamed && SourceRelation == Relation.Elsewhere)
+        {
+            throw new EtcdClusterException(EtcdError.RestoreSourceIsCopy, source, context.Topology, BackupFindings.Describe(source.Backup!))
+            {
+                Subject = context.Topology,
+            };
+        }
+
         if (Owner == Ownership.Ours || request.SourceCluster == Found!.Name)
         {
             return;
@@ -51,5 +82,21 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
         throw Owner == Ownership.Foreign
             ? new EtcdClusterException(EtcdError.RestoreSourceForeign, source, Found.Name, named, Cluster.Name) { Subject = named }
             : new EtcdClusterException(EtcdError.RestoreSourceUnidentified, source, Found.Name, named, members) { Subject = named };
+    }
+
+    // A blank host shows nothing about the parent, even at its address: a rehearsal may use the same addresses in an isolated network.
+    private bool StopsParent(RestoreState state)
+    {
+        int members = (request.Original ?? context.Topology).Members.Count;
+        int stopped = state.Hosts.Values.Count(host => context.Guard?.Facts.OwnerOf(host) == Ownership.Ours) + state.OldHosts.Empty.Count;
+        return QuorumRule.IsMajority(stopped, members);
+    }
+
+    private ClusterHistory ReadHistory()
+    {
+        ClusterFacts? facts = context.Guard?.Facts;
+        bool hasNeighbors = source.Backup is not null && !request.IsCopy;
+        return (facts?.History ?? new(Restored)).With(hasNeighbors ? BackupFiles.FindIn(Path.GetDirectoryName(source.Backup!.Path)!) : [])
+            .At(facts?.ClusterId ?? context.Topology.ClusterId, followsRestores: facts is not ({ HasMostRecords: true } or { HasQuorum: true }));
     }
 }

@@ -263,9 +263,13 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         {
             notes.Add("Backup: its member had no leader, so the data may be much older than the backup.");
         }
-        else if (state.Source.Backup is { IsAfterDataLoss: true })
+        else if (state.SourceRelation == Relation.AfterBreak)
         {
-            notes.Add("Backup: it was taken after the cluster had lost data.");
+            notes.Add("Backup: it was taken after the cluster had gone back in time or started empty.");
+        }
+        else if (state.SourceRelation == Relation.Elsewhere)
+        {
+            notes.Add("Backup: it is from a restored copy of the cluster, such as a rehearsal. This cluster has never had its data.");
         }
 
         if (state.IsLive)

@@ -32,6 +32,12 @@ internal sealed record RestoreState(
     /// <summary>The members that leave the cluster. They are stopped if their hosts can be reached, and keep their data.</summary>
     public IReadOnlyList<EtcdMember> Dropped { get; init; } = [];
 
+    /// <summary>The timeline that the restore starts.</summary>
+    public Timeline? Timeline { get; init; }
+
+    /// <inheritdoc cref="RestoreOrigin.SourceRelation"/>
+    public Relation? SourceRelation { get; init; }
+
     /// <summary>The snapshot that an interrupted rollback has saved; null unless the staging folder has it.</summary>
     public string? UndoSnapshot { get; init; }
 

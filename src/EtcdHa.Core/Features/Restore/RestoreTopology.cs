@@ -12,29 +12,6 @@ internal static class RestoreTopology
     /// <summary>The name of the topology file that a restore creates.</summary>
     public const string FileName = "etcd.yaml";
 
-    /// <summary>Returns the verified backup of a cluster that has the newest data in a folder, and is from before any data loss.</summary>
-    /// <param name="uid">The cluster's UID, or the value of -SourceCluster; null if only its name is known.</param>
-    /// <exception cref="EtcdStagingException"><c>RestoreBackupNotFound</c>, <c>RestoreBackupAmbiguous</c>.</exception>
-    public static string BestBackupIn(string folder, string name, string? uid)
-    {
-        EtcdBackup[] verified = [.. BackupFiles.FindIn(folder).Where(backup => backup is { IsVerified: true, IsAfterDataLoss: false })];
-        if (verified.FirstOrDefault(b => ClusterIdentity.Of(b).Name == uid) is { } own)
-        {
-            return own.Path;
-        }
-
-        // The restore refuses a backup with the right name if it belongs to another cluster.
-        return verified.Where(b => b.Cluster == name).DistinctBy(b => ClusterIdentity.Of(b).Name).ToArray() switch
-        {
-            [var only] => only.Path,
-            [] => throw new EtcdStagingException(
-                EtcdError.RestoreBackupNotFound, folder, name,
-                string.Join(", ", verified.Select(b => b.Cluster).Distinct().DefaultIfEmpty("none"))),
-            var several => throw new EtcdStagingException(
-                EtcdError.RestoreBackupAmbiguous, folder, name, string.Join(", ", several.Select(b => ClusterIdentity.Of(b).Name))),
-        };
-    }
-
     /// <summary>Reads the topology that was saved with a snapshot. SSH files that this workstation lacks are left out.</summary>
     /// <exception cref="EtcdTopologyException"><c>RestoreTopologyRequired</c>: no topology was saved.</exception>
     public static EtcdTopology SavedWith(string snapshotPath, Action<string> warn)

@@ -88,10 +88,13 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             facts = await drift.CompleteAsync(facts, limit.Token);
         }
 
-        bool mayNeedRestore = facts.DataLoss is not null || (!facts.HasQuorum && facts.OwnHosts.Any());
-        return mayNeedRestore
-            ? await FactLimits.OrAsync(Task.Run(() => WithSafetySnapshot(facts, limit.Token), limit.Token), _ => facts)
-            : facts;
+        if (facts.Break is not null || (!facts.HasQuorum && facts.OwnHosts.Any()))
+        {
+            facts = await reader.WithServedDataAsync(facts, limit.Token);
+            facts = await FactLimits.OrAsync(Task.Run(() => WithMoreSnapshots(facts, limit.Token), limit.Token), _ => facts);
+        }
+
+        return facts;
 
         EtcdClusterClient NewClient(EtcdRoute via)
         {
@@ -103,16 +106,19 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         }
     }
 
-    // The last snapshot from before a risky change can be newer than every backup. Verifying it takes time, so only a restore needs it.
-    private static ClusterFacts WithSafetySnapshot(ClusterFacts facts, CancellationToken cancellationToken)
+    // Verifying a snapshot takes time, so these are read only for a restore.
+    private ClusterFacts WithMoreSnapshots(ClusterFacts facts, CancellationToken cancellationToken)
     {
-        foreach (string path in new StagingFolder(facts.Staged.Path).Snapshots.WithoutLoss())
+        facts = facts with { Snapshots = [.. facts.Snapshots, .. SnapshotFiles.Read(options.OtherFiles, _ => { }, cancellationToken)] };
+
+        // The last snapshot from before a risky change can be newer than every backup.
+        foreach (string path in new StagingFolder(facts.Staged.Path).Snapshots.WithoutBreak())
         {
             SavedSnapshot saved = new(SnapshotVerifier.Read(path, cancellationToken));
             if (saved.Content.Integrity == EtcdSnapshotIntegrity.Verified && facts.OwnerOf(saved) == Ownership.Ours)
             {
-                bool isBest = facts.Snapshots.Where(other => facts.OwnerOf(other) == Ownership.Ours)
-                    .All(other => facts.History.RankOf(other.Revision).CompareTo(facts.History.RankOf(saved.Revision)) < 0);
+                bool isBest = facts.Snapshots.Where(other => facts.OwnerOf(other) == Ownership.Ours).Select(facts.RevisionOf)
+                    .All(other => facts.History.RelationOf(other) != Relation.History || other.Revision < saved.Revision.Revision);
                 return isBest ? facts with { Snapshots = [.. facts.Snapshots, saved] } : facts;
             }
         }

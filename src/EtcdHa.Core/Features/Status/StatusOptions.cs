@@ -35,4 +35,7 @@ internal sealed record StatusOptions
 
     /// <summary>The undamaged snapshots that a restore could use.</summary>
     public IReadOnlyList<SavedSnapshot> Snapshots { get; init; } = [];
+
+    /// <summary>Files that may be snapshots. They are enumerated and read only if the cluster may need a restore.</summary>
+    public IEnumerable<string> OtherFiles { get; init; } = [];
 }

@@ -26,6 +26,12 @@ internal static class BackupScript
     /// <summary>The start of the comment in the script that holds the schedule as JSON, so that the schedule can be read back.</summary>
     public const string SettingsPrefix = "# Settings: ";
 
+    /// <summary>
+    /// How many ended timelines of a cluster ID keep their backups although they began with an unanswered break. Those with the highest
+    /// revisions stay.
+    /// </summary>
+    public const int KeptBreaks = 3;
+
     // Holds "MEMBER-ID UNIX-TIME" of the leader's last backup. The key is outside /registry, so Kubernetes does not see it.
     private const string RecordKey = "/etcdha/last-backup";
 
@@ -53,19 +59,22 @@ internal static class BackupScript
         endpoint={{PosixShell.Quote(member.ListenClientUrl(topology))}}
         data={{PosixShell.Quote(topology.DataDirectory)}}
         keep={{schedule.KeepLast}}
-        keep_daily={{schedule.KeepDaily}} keep_weekly={{schedule.KeepWeekly}}
+        keep_daily={{schedule.KeepDaily}} keep_weekly={{schedule.KeepWeekly}} keep_breaks={{KeptBreaks}}
         interval={{(int)schedule.Interval.TotalSeconds}} leader_time={{(int)LeaderTime(schedule).TotalSeconds}}
         time_of_day={{(int?)schedule.TimeOfDay?.TotalSeconds}}
         max_age={{(int)(schedule.Interval.TotalSeconds * MaxAgeInIntervals)}}
         folder={{Folder}} status={{StatusPath}} reserve={{Reserve}}
         record_key={{RecordKey}} leader_test={{LeaderTest}}
-        uid_key={{ClusterUid.Key}} cluster_records={{ClusterRecord.Folder}} minimum_bump={{ClusterRecord.MinimumBump}}
+        uid_key={{ClusterUid.Key}} minimum_bump={{ClusterRecord.MinimumBump}}
         ca_file={{PosixShell.Quote(member.PathOf(topology, KubeadmCertificates.CaCertificateFile))}}
         client=
         prefer() { [ -n "$client" ] || [ ! -r "$2" ] || client=$1 client_key=$2; }
         {{string.Join('\n', KubeadmCertificates.ClientNames.Select(
             name => $"prefer {PosixShell.Join(member.PathOf(topology, name + ".crt"), member.PathOf(topology, name + ".key"))}"))}}
         {{BackupCopy.Functions(topology, member, schedule)}}
+        {{ClusterRecord.Functions}}
+        {{ShellScript.Load("timeline.sh")}}
+        {{ShellScript.Load("backup-retention.sh")}}
         {{HostProcesses.UidFunction}}{{ShellScript.Load("backup.sh")}}
         """).ReplaceLineEndings("\n");
 }

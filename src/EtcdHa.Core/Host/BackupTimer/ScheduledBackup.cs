@@ -31,8 +31,7 @@ internal sealed partial record ScheduledBackup(string Path, string ClusterId, Da
     /// <summary>Whether the snapshot has <see cref="ClusterUid.Key"/>; null if unknown.</summary>
     public bool? HasUidKey { get; init; }
 
-    /// <inheritdoc cref="EtcdBackup.IsAfterDataLoss"/>
-    public bool IsAfterDataLoss { get; init; }
+    public Timeline Timeline { get; init; } = new(ClusterId);
 
     private static ScheduledBackup? Parse(string path, string[] info)
     {
@@ -44,12 +43,12 @@ internal sealed partial record ScheduledBackup(string Path, string ClusterId, Da
         }
 
         var backup = new ScheduledBackup(path, name["id"].Value, time, long.Parse(name["revision"].Value, CultureInfo.InvariantCulture));
-        return info is not [var uid, var hasLeader, var hasKey, var isLost] ? backup : backup with
+        return info is not [var uid, var hasLeader, var hasKey, var timeline] ? backup : backup with
         {
             Uid = ClusterUid.Parse(uid),
             HasLeader = hasLeader == "true",
             HasUidKey = hasKey == "true",
-            IsAfterDataLoss = isLost == "true",
+            Timeline = Timeline.Parse(timeline, backup.ClusterId),
         };
     }
 

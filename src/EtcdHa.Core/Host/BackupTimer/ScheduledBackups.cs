@@ -34,6 +34,9 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     /// <summary>The cluster ID in the host's current data; null if the host has no data.</summary>
     public string? ClusterId { get; init; }
 
+    /// <summary>Whether the host has recorded a break that the operator has not answered.</summary>
+    public bool HasOpenBreak => Records.Any(record => record.ClusterId == ClusterId && record.Timeline.IsOpen);
+
     /// <summary>Whether systemd has loaded the latest version of the unit files.</summary>
     public bool IsLoaded { get; init; }
 
@@ -47,17 +50,20 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     /// <summary>Why the host cannot copy its backups to other storage; null if copying works or is not configured.</summary>
     public string? CopyError { get; init; }
 
+    private IReadOnlyList<ClusterRecord> Records { get; init; } = [];
+
     public static HostQuery<ScheduledBackups> Query(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         return new(Script, answer => Read(answer) with
         {
             ClusterId = answer.Of(data).Metadata is { } ids ? EtcdIds.Hex(ids.ClusterId) : null,
+            Records = answer.Of(ClusterRecord.Query),
         })
         {
             Steps = [new UnitStep(BackupUnits.Timer, [], ""), new UnitStep(BackupUnits.Service, [], "")],
             Units = [BackupUnits.Timer, BackupUnits.Service],
-            Needs = [data, ScheduledBackup.Query],
+            Needs = [data, ScheduledBackup.Query, ClusterRecord.Query],
         };
     }
 

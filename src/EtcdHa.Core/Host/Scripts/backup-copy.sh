@@ -6,15 +6,14 @@
 # Saves the files that describe the new backup in the queue. They stay there until the backup has been copied.
 enqueue() {
     entry=$queue/.new
-    json_uid=null json_key=null
-    [ "$cluster_uid" = - ] || json_uid="\"$cluster_uid\""
+    json_uid="\"$cluster_uid\"" json_key=null
     [ "$with_key" = false ] || json_key=$json_uid
     rm -rf -- "$entry" && mkdir -p -- "$entry/manifests" &&
         printf '%sclusterId: "%s"\nclusterUid: %s\n' "$topology" "$cluster" "$json_uid" > "$entry/topology.yaml" &&
         cat -- "$ca_file" > "$entry/ca.crt" &&
         { [ ! -f "$manifest" ] || cat -- "$manifest" > "$entry/manifests/$manifest_name"; } &&
         printf '{\n  "path": "%s",\n  %s,\n  "clusterId": "%s",\n  %s,\n  "time": "%s",\n  "snapshot": { %s, %s }\n}\n' \
-            "$name" "$json_names" "$cluster" "\"clusterUid\": $json_uid, \"hasLeader\": $with_leader" "$time" \
+            "$name" "$json_names" "$cluster" "\"clusterUid\": $json_uid, \"timeline\": \"$timeline\", \"hasLeader\": $with_leader" "$time" \
             "\"path\": \"$name\", \"length\": $size, \"sha256\": \"$sha256\"" \
             "\"revision\": $revision, \"clusterUid\": $json_key" > "$entry/backup.json" &&
         sync -- "$entry"/*.* && rm -rf -- "${queue:?}/${name%.db}" && mv -- "$entry" "$queue/${name%.db}"

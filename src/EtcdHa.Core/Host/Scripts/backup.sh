@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154,SC2164
-# The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, enqueue and copy_queued, and
-# these variables: $endpoint, $data, $ca_file, $client, $client_key, $keep, $keep_daily, $keep_weekly, $interval, $time_of_day,
-# $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test, $uid_key, $cluster_records and $minimum_bump.
+# The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, enqueue and copy_queued, those
+# of cluster-records.sh, timeline.sh and backup-retention.sh, and these variables: $endpoint, $data, $ca_file, $client, $client_key,
+# $interval, $time_of_day, $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test and $uid_key.
 
 mode=${1:-} started=$(date +%s)
 part=$folder/new.$(uname -n).part
@@ -72,41 +72,29 @@ if [ "$mode" = "$leader_test" ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0
 cluster=$(printf %x "$(field ClusterID)")
 
 stored_uid() { "$tool" get "$uid_key" --print-value-only "$@" 2>/dev/null; }
-# Sets $r, $has_key and $is_lost for an earlier backup. Fails if the backup is from another cluster.
-describe() { # FILE
-    owner=- has_key= is_lost= r=${1##*-r}
-    r=${r%.db}
-    [ ! -f "${1%.db}.info" ] || read -r owner _ has_key is_lost < "${1%.db}.info" || :
-    [ -f "$1" ] && [ "$r" -ge 0 ] 2>/dev/null && { [ "$owner" = - ] || [ "$owner" = "$cluster_uid" ]; }
+# The UID that an import gives a cluster without a record and without a key (ClusterUid.Derive). The first three groups are reversed.
+derived_uid() {
+    ca_sha256=$(sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/{/-END/q;/-BEGIN/!p;}' "$ca_file" | tr -d ' \r' | base64 -d | sha256sum)
+    hash=$(printf '%s %s' "$cluster" "${ca_sha256%% *}" | sha256sum)
+    echo "$hash" | sed -E 's/^(..)(..)(..)(..)(..)(..)(..)(..)/\4\3\2\1-\6\5-\8\7-/; s/^(.{23})(.{12}).*/\1-\2/'
 }
-# Finds out whether the cluster has lost data, as ClusterHistory.cs does. The evidence is read before the cluster's revision, so that
-# it cannot be ahead of a healthy cluster.
-check_for_loss() {
-    cluster_uid=- recorded= reset= highest=0 had_key= lost_before= lost_with_key=0
-    [ ! -f "$cluster_records/$cluster" ] || read -r cluster_uid recorded reset < "$cluster_records/$cluster" || :
-    if [ "$cluster_uid" = - ] && stored=$(stored_uid --consistency=s | grep -xE '[0-9a-f-]{36}'); then
+# Finds the cluster's UID and timeline. The evidence is read before the cluster's revision, so that it cannot be ahead of a healthy
+# cluster.
+identify() {
+    known=$(print_records '') is_uid_known=yes
+    cluster_uid=$(printf '%s\n' "$known" | sed -n "s/^$cluster \([^ ]*\) .*/\1/p")
+    if [ -z "$cluster_uid" ] && stored=$(stored_uid --consistency=s | grep -xE '[0-9a-f-]{36}'); then
         # A restore by hand can bring the key of another cluster, which the host's other records do not have.
-        if grep -qs "^$stored " "$cluster_records"/* || ! grep -qs . "$cluster_records"/*; then cluster_uid=$stored; fi
+        case $known in '' | *" $stored "*) cluster_uid=$stored ;; esac
     fi
-    for old in "$cluster"-*.db; do
-        describe "$old" || continue
-        if [ "$is_lost" = true ]; then
-            lost_before=yes
-            [ "$has_key" != true ] || [ "$r" -le "$lost_with_key" ] || lost_with_key=$r
-        else
-            [ "$r" -le "$highest" ] || highest=$r
-            [ "$has_key" != true ] || had_key=yes
-        fi
-    done
-    # Only a restore that bumps the revision ends a loss that a backup has recorded.
-    [ "$lost_with_key" = 0 ] || [ $((lost_with_key + minimum_bump)) -le "$highest" ] || highest=$((lost_with_key + minimum_bump))
-    for file in "$cluster_records"/*; do
-        [ -f "$file" ] && read -r owner r _ < "$file" && [ "$owner" = "$cluster_uid" ] && [ "$r" -gt 0 ] 2>/dev/null || continue
-        [ "${file##*/}" = "$cluster" ] || [ -z "$reset" ] || continue
-        [ "$r" -le "$highest" ] || highest=$r
-        # After a restore, the record has the revision 0 until the key has been written.
-        [ "$recorded" = 0 ] || had_key=yes
-    done
+    [ -n "$cluster_uid" ] || cluster_uid=$(derived_uid) is_uid_known=
+    evidence=$(
+        printf '%s\n' "$known" | while read -r id owner r t k; do
+            [ "$r" != 0 ] || k=false
+            [ "$owner" != "$cluster_uid" ] || echo "$r ${t:-$id} ${k:-true}"
+        done
+        list_backups | cut -d' ' -f1-3
+    )
     # Only a linearizable read shows that this member is up to date.
     if [ "$leader" = 0 ] || ! stored=$(stored_uid); then
         leader=0
@@ -114,32 +102,24 @@ check_for_loss() {
     fi
     output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
     current=$(field Revision)
-    with_leader=true with_key=false lost=false
-    [ "$stored" != "$cluster_uid" ] || [ "$stored" = - ] || with_key=true
+    with_leader=true with_key=true
     [ "$leader" != 0 ] || with_leader=false
-    [ $with_key = true ] || [ -z "$had_key" ] || lost=true
-    if [ $with_leader = true ]; then
-        [ "$current" -ge "$highest" ] && { [ $with_key = true ] || [ -z "$lost_before" ]; } || lost=true
+    [ "$stored" = "$cluster_uid" ] || with_key=false
+    find_timeline
+    # A break is recorded at once, because the revision can catch up. A derived UID must not replace the records of another one.
+    if [ $with_leader = true ] && { [ -n "$is_uid_known" ] || [ -z "$known" ]; } && { [ $with_key = true ] || is_open "$timeline"; }; then
+        save_record "$cluster" "$cluster_uid" "$current" "$timeline" $with_key
     fi
-}
-record_revision() {
-    [ $lost = false ] && [ $with_leader = true ] && [ $with_key = true ] || return 0
-    mkdir -p -- "$cluster_records"
-    echo "$cluster_uid $current${reset:+ $reset}" > "$cluster_records/.backup"
-    sync -- "$cluster_records/.backup"
-    mv -f -- "$cluster_records/.backup" "$cluster_records/$cluster"
 }
 
 if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
     [ "$(field IsLearner)" != true ] || end 0 'this member is a learner'
-    # Any host may be the leader's after a data loss, so each one keeps its record up to date.
-    check_for_loss
-    record_revision
+    # Any host may be the leader's after a break, so each one keeps its record up to date.
+    identify
     # With a time of day, all timers fire together. Only a backup since that time counts, with a margin for clock differences.
     due=$((started - (started - ${time_of_day:-0}) % interval))
     [ -z "$time_of_day" ] || max_age=$((started - due + 300))
-    # A follower that finds a loss takes one backup as evidence, because the revision can catch up.
-    while [ $lost = false ] || [ -n "$lost_before" ]; do
+    while :; do
         # The read is linearizable. If it fails, this member may be behind, so treat it like a member without a leader.
         record=$("$tool" get "$record_key" --print-value-only) || leader=0
         taken=${record#"$leader "}
@@ -152,7 +132,7 @@ if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
         sleep 5
     done
 fi
-check_for_loss
+identify
 revision=$current
 size=$(field DBSize)
 
@@ -167,42 +147,13 @@ size=$(stat -c %s "$part")
 [ "$(head -c -32 "$part" | sha256sum | cut -c1-64)" = "$(tail -c 32 "$part" | od -An -v -tx1 | tr -d ' \n')" ] ||
     end 1 'the snapshot does not match the checksum that etcd sent'
 sha256=$(sha256sum < "$part" | cut -c1-64)
-echo "$cluster_uid $with_leader $with_key $lost" > "${name%.db}.info"
+echo "$cluster_uid $with_leader $with_key $timeline" > "${name%.db}.info"
 sync -- "$part" "${name%.db}.info"
 mv -f -- "$part" "$name"
 sync -- .
 
-# The copy command may expire older copies, so it does not get this backup.
-[ $lost = false ] ||
-    end 0 "saved $name, but the member has lost data; no backup is deleted, and this one is not copied; run Get-EtcdCluster"
-[ "$cluster_uid" != - ] ||
-    end 1 "saved $name, but the cluster's UID is unknown, so nothing is deleted or copied; run Register-EtcdBackupSchedule"
-record_revision
-
-# Keep the new backup and the backups with the highest revisions. Timestamps are not used, because the clock may have been wrong.
-# Without a leader, the new backup may hold stale data, so one more backup is kept. An earlier data loss may then still be unresolved.
-[ $with_leader = true ] || keep=$((keep + 1))
-[ $with_leader = true ] || [ -z "$lost_before" ] || keep=1000000
-{
-    echo "$revision $name"
-    for old in "$cluster"-*.db; do
-        [ "$old" != "$name" ] && describe "$old" || continue
-        [ "$is_lost" != true ] || r=0
-        printf '%s %s\n' "$r" "$old"
-    done | sort -rn
-} | {
-    periods=
-    # Succeeds for the first backup of a day or a week.
-    is_first_of() { case "$periods " in *" $1 "*) return 1 ;; esac; periods="$periods $1"; }
-    while read -r r old; do
-        day=${old#*-}
-        day=${day%%T*}
-        is_kept=$((keep > 0)) keep=$((keep - 1))
-        if [ "$keep_daily" -gt 0 ] && is_first_of "$day"; then is_kept=1 keep_daily=$((keep_daily - 1)); fi
-        if [ "$keep_weekly" -gt 0 ] && is_first_of "$(date -u -d "$day" +%G-W%V)"; then is_kept=1 keep_weekly=$((keep_weekly - 1)); fi
-        [ "$is_kept" = 1 ] || rm -f -- "$old" "${old%.db}.info"
-    done
-}
+prune
 enqueue || end 1 "saved $name, but could not queue the backup for the copy command; see journalctl -u etcdha-backup"
+! is_open "$timeline" || end 0 "saved $name after a break in the cluster's history; run Get-EtcdCluster"
 [ $with_leader = true ] || end 0 "saved $name without a leader, so its data may be outdated"
 end 0 "saved $name"

@@ -8,8 +8,9 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files.
 /// Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</para>
-/// <para>Each cluster's backups are sorted by revision, so a late backup of old data does not come first. Backups from after a data loss
-/// come last.</para>
+/// <para>The backups of a timeline are sorted by revision, so a late backup of old data does not come first. The timeline with the latest
+/// backup comes first, followed by its ancestors. Backups from after an unanswered break come later, and those of other copies of the
+/// cluster come last. To restore the cluster's own newest data, give Restore-EtcdCluster the folder.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>

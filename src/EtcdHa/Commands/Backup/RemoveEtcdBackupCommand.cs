@@ -8,16 +8,18 @@ namespace EtcdHa.Commands;
 /// <summary>Removes old backups from a folder according to a retention policy.</summary>
 /// <remarks>
 /// <para>A backup is kept if at least one retention parameter, such as -KeepLast or -KeepDaily, selects it. The retention parameters apply
-/// separately to the backups of each cluster ID. A restore gives a cluster a new ID, so the backups from before a restore are counted
-/// separately from the later backups.</para>
-/// <para>The newest backup is the one with the highest revision, whatever its time. If a cluster's last backup shows that data was lost,
-/// the cmdlet warns and removes no backup of that cluster.</para>
-/// <para>For each cluster, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it
+/// separately to the backups of each timeline. A restore starts a new timeline, and so does a break, such as a start with empty data. The
+/// backups from before are counted separately from the later ones, and therefore stay.</para>
+/// <para>The newest backup is the one with the highest revision, whatever its time. A backup that was taken without a leader never takes
+/// the place of another backup.</para>
+/// <para>If a cluster has had many breaks that you never answered, only the last timeline and the three others with the highest revisions
+/// keep their backups. The backups from before the first break always stay.</para>
+/// <para>For each timeline, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it
 /// removes anything, the cmdlet verifies that backup again. If the backup is now damaged, the cmdlet keeps the next older verified backup
 /// instead.</para>
 /// <para>To verify an encrypted backup, the cmdlet compares it with the SHA-256 hash that Protect-EtcdSnapshot recorded. An encrypted
-/// backup without a recorded hash does not count as verified. If no backup of a cluster can be verified, the cmdlet keeps all backups of
-/// that cluster.</para>
+/// backup without a recorded hash does not count as verified. If no backup of a timeline can be verified, the cmdlet keeps all backups of
+/// that timeline.</para>
 /// <para>The cmdlet removes only backups that Backup-EtcdCluster created. When it removes a snapshot file NAME.db, it also removes the
 /// accompanying folder NAME.cluster. Files that an interrupted backup left behind are removed if they are at least one day old.</para>
 /// <para>See about_EtcdHa_Backup.</para>
@@ -92,7 +94,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
         {
             var retention = new BackupRetention(KeepLast, KeepHourly, KeepDaily, KeepWeekly);
             IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_folder);
-            foreach (EtcdBackup backup in retention.SelectForDeletion(backups, Verify, pipeline.WriteWarning))
+            foreach (EtcdBackup backup in retention.SelectForDeletion(backups, Verify))
             {
                 if (await pipeline.ShouldProcessAsync($"{backup.Path} ({backup.Time:u}, {backup.Cluster})", "Remove the backup"))
                 {

@@ -240,7 +240,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             }
 
             new ImportedStaging(new(staging), topology, found.Certificates with { CaKey = key }, pipeline.WriteWarning)
-                .Write(DateTimeOffset.UtcNow);
+                .Write(DateTimeOffset.UtcNow, found.Record);
         }
         finally
         {

@@ -2,9 +2,7 @@ using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Maintenance;
-using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
@@ -18,7 +16,6 @@ namespace EtcdHa.Commands;
 /// <para>A CORRUPT alarm is cleared if all members have the same data. If a member's data differs, the cmdlet reports an error that names
 /// that member. Use Repair-EtcdMember to replace that member's data and clear the alarm.</para>
 /// <para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</para>
-/// <para>With -AcceptDataLoss, the cmdlet instead ends the finding ClusterDataLost without a restore. See about_EtcdHa_DataLoss.</para>
 /// <para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member if you use
 /// -Recover. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
@@ -34,8 +31,6 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class ClearEtcdAlarmCommand : ProcedureCommand
 {
-    private string[] _backupFolders = [];
-
     /// <summary>The topology of the cluster, or the path of its file.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
@@ -44,21 +39,6 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
     /// <summary>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(Recover))]
     public SwitchParameter Recover { get; set; }
-
-    /// <summary>
-    /// The name of a cluster that has lost data, to confirm that you keep its current data. The cluster gets a new UID. Its earlier backups
-    /// are kept, but count as those of another cluster. No alarm is cleared.
-    /// </summary>
-    [Parameter(Mandatory = true, ParameterSetName = nameof(AcceptDataLoss)), ValidateNotNullOrEmpty]
-    [ArgumentCompleter(typeof(ClusterNameCompleter))]
-    public string[]? AcceptDataLoss { get; set; }
-
-    /// <summary>
-    /// With -AcceptDataLoss, the backup folders that you gave Get-EtcdCluster. The cmdlet accepts a loss only if the hosts, the staging
-    /// folder or these backups show it.
-    /// </summary>
-    [Parameter(ParameterSetName = nameof(AcceptDataLoss)), ValidateNotNullOrEmpty, SupportsWildcards]
-    public string[] BackupPath { get; set; } = [];
 
     /// <summary>
     /// The number of most recent etcd revisions to keep when -Recover compacts the database. A client that watches or reads an older
@@ -87,19 +67,13 @@ public sealed class ClearEtcdAlarmCommand : ProcedureCommand
 
     private protected override string Activity => "Clearing alarms";
 
-    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => AcceptDataLoss is null
-        ? new ChangeRequest(ClusterOperation.Operate, members)
-        : new AcceptDataLossRequest(members, [.. _backupFolders.SelectMany(BackupFiles.FindIn)]);
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Operate, members);
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override OperationSettings Limits
         => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
-    private protected override void Collect()
-        => _backupFolders = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
-
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => AcceptDataLoss is { } name ? new AcceptDataLossProcedure(context, string.Join(',', name))
-            : new ClearAlarmsProcedure(context, Recover ? KeepRevision : null);
+        => new ClearAlarmsProcedure(context, Recover ? KeepRevision : null);
 }

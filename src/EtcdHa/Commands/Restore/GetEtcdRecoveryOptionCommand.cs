@@ -58,7 +58,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     {
         StatusOptions options = new()
         {
-            Snapshots = Snapshots(cluster, cancellationToken),
+            Snapshots = SnapshotFiles.Read(_files, cluster.Pipeline.WriteWarning, cancellationToken),
             BackupFolder = _folder,
             ThrottleLimit = ThrottleLimit,
         };
@@ -73,34 +73,5 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
         {
             cluster.Pipeline.WriteVerbose($"{cluster.Topology}: all members are healthy.");
         }
-    }
-
-    private List<SavedSnapshot> Snapshots(ClusterWork cluster, CancellationToken cancellationToken)
-    {
-        List<SavedSnapshot> usable = [];
-        foreach (string path in _files)
-        {
-            EtcdSnapshot found;
-            try
-            {
-                found = SnapshotVerifier.Read(path, cancellationToken);
-            }
-            catch (EtcdStagingException e)
-            {
-                cluster.Pipeline.WriteWarning($"{path} was skipped. {e.Message} {e.RecommendedAction}");
-                continue;
-            }
-
-            if (found.Integrity != EtcdSnapshotIntegrity.Invalid)
-            {
-                usable.Add(new(found, BackupFiles.Of(found)));
-            }
-            else if (found.Findings.All(f => f.Fault is not (EtcdSnapshotFault.NotDatabase or EtcdSnapshotFault.NotEtcd)))
-            {
-                cluster.Pipeline.WriteWarning($"{path} is damaged: {string.Join("; ", found.Findings)}");
-            }
-        }
-
-        return usable;
     }
 }

@@ -60,8 +60,8 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Restore the newest backup in a folder</summary>
-/// <code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster ./etcd.yaml -ClusterName prod</code>
-/// <para>Get-EtcdBackup lists the newest data first. The restore records the new cluster ID in etcd.yaml.</para>
+/// <code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod</code>
+/// <para>Chooses the backup with the newest data of the cluster's timeline. The restore records the new cluster ID in etcd.yaml.</para>
 /// </example>
 /// <example>
 /// <summary>Restore from the only member that still has its data</summary>
@@ -129,8 +129,8 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
-    /// The path of the snapshot file on the workstation. If the path is a folder, the cluster's verified backup with the highest
-    /// revision is restored.
+    /// The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's
+    /// timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = RestoreSnapshot)]
     [Parameter(Mandatory = true, ParameterSetName = RollbackSnapshot)]
@@ -320,6 +320,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         {
             ClusterName = name,
             SnapshotPath = file,
+            IsSnapshotUnnamed = Backup is not null || (file is not null && file != FilePaths.New(this, SnapshotPath)),
             Survivor = FromMember.Length > 0 ? FromMember : null,
             LostMembers = LostMember,
             SkipsHashCheck = SkipHashCheck,
@@ -357,7 +358,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         }
 
         string path = FilePaths.Existing(this, given, literal: true)[0];
-        return Directory.Exists(path) ? RestoreTopology.BestBackupIn(path, clusterName, SourceCluster ?? KnownUid()) : path;
+        return Directory.Exists(path) ? Choice(clusterName).BestIn(path) : path;
     }
 
     private string LastMember()
@@ -375,15 +376,38 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         return last;
     }
 
-    private string? KnownUid()
+    private BackupChoice Choice(string clusterName)
     {
-        EtcdTopology? known = GivenTopology ?? (CopyName is null ? TopologyFiles.TryLoad(DestinationFile) : null);
-        if (known is null)
+        BackupChoice choice = new(clusterName, CommandWith) { Uid = SourceCluster, RollsBack = Rollback };
+        if ((GivenTopology ?? (CopyName is null ? TopologyFiles.TryLoad(DestinationFile) : null)) is not { } known)
         {
-            return null;
+            return choice;
         }
 
-        return known.ClusterUid ?? TopologyStore.FindStaged(FilePaths.New(this, StagingPath ?? DefaultStagingOf(known)))?.ClusterUid;
+        string staging = FilePaths.New(this, StagingPath ?? DefaultStagingOf(known));
+        EtcdTopology? staged = TopologyStore.FindStaged(staging);
+        return choice with
+        {
+            Uid = SourceCluster ?? known.ClusterUid ?? staged?.ClusterUid,
+            ClusterId = known.ClusterId ?? staged?.ClusterId,
+            Staged = new StagingFolder(staging).Record,
+        };
+    }
+
+    // Repeats this command with another snapshot. Secrets are left out, and so are -Confirm and the other common parameters.
+    private string CommandWith(string snapshotPath)
+    {
+        IEnumerable<string?> others = MyInvocation.BoundParameters
+            .Where(given => given.Key != nameof(SnapshotPath) && GetType().GetProperty(given.Key) is not null)
+            .Select(given => given.Value switch
+            {
+                SwitchParameter { IsPresent: true } => $" -{given.Key}",
+                string text => $" -{given.Key} {CommandText.Argument(text)}",
+                string[] texts => $" -{given.Key} {string.Join(", ", texts.Select(CommandText.Argument))}",
+                _ => null,
+            });
+        string arguments = $"-SnapshotPath {CommandText.Quote(snapshotPath)}{string.Concat(others)}";
+        return GivenTopology is { } topology ? CommandText.For(topology, "Restore-EtcdCluster", arguments) : $"Restore-EtcdCluster {arguments}";
     }
 
     // Sets the Topology property to the cluster that the restore creates, and adds what the restore must know about its origin.

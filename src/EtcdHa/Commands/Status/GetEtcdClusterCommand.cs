@@ -73,8 +73,8 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
     public override EtcdFailedMember[]? FailedMembers { get; set; }
 
     /// <summary>
-    /// The folders to search for each cluster's backups. A backup with a higher revision than its cluster shows that data was lost.
-    /// Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.
+    /// The folders to search for each cluster's backups. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards
+    /// are allowed. An unreadable folder causes an error, but the clusters are still queried.
     /// </summary>
     [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     public string[] BackupPath { get; set; } = [];
@@ -161,6 +161,7 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
             Parts = SkipHostCheck ? parts & ~FactParts.OverSsh : parts,
             Backups = BackupPath.Length > 0 ? _backups : null,
             BackupFolder = _backupFolders.Find(Directory.Exists),
+            OtherFiles = SnapshotFiles.OthersIn(_backupFolders.Where(Directory.Exists), _backups!),
             Snapshots =
                 [.. _backups!.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
         };

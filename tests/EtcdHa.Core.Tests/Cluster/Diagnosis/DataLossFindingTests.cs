@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host.BackupTimer;
@@ -10,6 +11,8 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// <summary>The model's cluster has a backup with revision 50.</summary>
 public sealed class DataLossFindingTests
 {
+    private const string KeepCmdlet = "Confirm-EtcdClusterData";
+
     private static readonly ModelHost Up = ModelHost.Healthy;
     private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
     private static readonly ClusterFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
@@ -17,7 +20,7 @@ public sealed class DataLossFindingTests
     [Theory]
     [InlineData(1)]
     [InlineData(900)]
-    public void A_cluster_that_started_empty_is_rolled_back_to_the_backup(long revision)
+    public void A_break_is_a_question_with_both_sides(long revision)
     {
         ClusterFacts facts = Emptied(Healthy, revision);
 
@@ -25,10 +28,47 @@ public sealed class DataLossFindingTests
 
         EtcdFinding finding = Assert.Single(status.Findings, f => f.IsProblem);
         Assert.Equal((EtcdClusterState.AtRisk, EtcdFindingId.ClusterDataLost), (status.State, finding.Id));
+        Assert.Equal(
+            [(KeepCmdlet, EtcdActionCondition.PresentDataIsWanted), ("Restore-EtcdCluster", EtcdActionCondition.EarlierDataIsWanted)],
+            status.NextSteps.Select(step => (step.Cmdlet, step.Condition)));
         Assert.EndsWith(
-            "-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[0].Command, StringComparison.Ordinal);
-        Assert.Equal(EtcdActionCondition.DataIsUnwanted, status.NextSteps.Single(step => step.Cmdlet == "Clear-EtcdAlarm").Condition);
-        Assert.Equal(status.NextSteps[0].Command, RecoveryOptions.Of(facts)[0].Command);
+            "-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[1].Command, StringComparison.Ordinal);
+        Assert.Equal(status.NextSteps.Select(step => step.Command), RecoveryOptions.Of(facts).Select(option => option.Command));
+    }
+
+    [Fact]
+    public void The_restore_after_a_break_states_the_size_of_the_present_data()
+    {
+        ClusterFacts facts = Emptied(Healthy, 900) with { Served = new Dictionary<string, ServedData> { ["infra0"] = new(900, 30) } };
+
+        Wording.Mentions(ClusterStatus.Of(facts).NextSteps[1].DataLoss, "30 keys at revision 900");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_backup_of_a_rehearsal_is_a_note_and_never_a_source(bool isDown)
+    {
+        Timeline own = Healthy.History.Current!;
+        SavedSnapshot rehearsal = ModelFacts.Backup(Healthy.Topology, own.Next("d", 0, TimelineOrigin.Fork, 50), "/prod/d.db", 1L << 44);
+        ClusterFacts facts = isDown ? ModelFacts.Of(new([Wiped, Wiped, Wiped])) : Healthy;
+        facts = facts with { Snapshots = [rehearsal, .. facts.Snapshots] };
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+
+        Assert.Equal(isDown ? EtcdClusterState.NoQuorum : EtcdClusterState.Ok, status.State);
+        Assert.Equal(EtcdFindingSeverity.Info, status.Findings.Single(f => f.Id == EtcdFindingId.BackupOfCopy).Severity);
+        Assert.Equal(isDown ? ["/prod/backup.db"] : [], Sources(facts));
+    }
+
+    [Fact]
+    public void Hosts_that_were_reverted_to_before_a_restore_are_a_break_and_not_a_stale_topology()
+    {
+        ModelHost reverted = Up with { Data = Data.Older };
+
+        EtcdFinding finding = ClusterDiagnosis.Of(ModelFacts.Of(new([reverted, reverted, reverted]))).Single(f => f.IsProblem);
+
+        Assert.Equal((EtcdFindingId.ClusterDataLost, EtcdFindingSeverity.Critical), (finding.Id, finding.Severity));
     }
 
     [Fact]
@@ -51,7 +91,7 @@ public sealed class DataLossFindingTests
 
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
 
-        Assert.EndsWith("-FromMember infra0 -ClusterName prod -Rollback", steps[0].Command, StringComparison.Ordinal);
+        Assert.EndsWith("-FromMember infra0 -ClusterName prod -Rollback", steps[1].Command, StringComparison.Ordinal);
         Assert.Equal(EtcdActionCondition.DataIsUnwanted, steps.Single(step => step.Cmdlet == "Repair-EtcdMember").Condition);
     }
 
@@ -76,7 +116,7 @@ public sealed class DataLossFindingTests
             facts with { Hosts = [.. facts.Hosts.Select(host => host with { HasUidKey = false })] }).NextSteps;
 
         Assert.Equal("/prod/backup.db", steps[0].Parameters["SnapshotPath"]);
-        Assert.Equal(("infra0", EtcdActionCondition.DataIsUnwanted), (steps[1].Parameters["FromMember"], steps[1].Condition));
+        Assert.Equal(("infra0", EtcdActionCondition.PresentDataIsWanted), (steps[1].Parameters["FromMember"], steps[1].Condition));
     }
 
     [Fact]
@@ -88,7 +128,8 @@ public sealed class DataLossFindingTests
         IReadOnlyList<EtcdAction> steps =
             ClusterStatus.Of(Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Backups = [scheduled] }), 1)).NextSteps;
 
-        Assert.Equal(("Copy-EtcdBackup", EtcdActionCondition.ProblemPersists), (steps[0].Cmdlet, steps[1].Condition));
+        Assert.Equal(["Copy-EtcdBackup", KeepCmdlet, "Restore-EtcdCluster"], steps.Select(step => step.Cmdlet));
+        Assert.Equal(EtcdActionCondition.ProblemPersists, steps[2].Condition);
     }
 
     [Fact]
@@ -104,9 +145,9 @@ public sealed class DataLossFindingTests
 
         EtcdFinding finding = ClusterDiagnosis.Of(Emptied(facts, 265)).Single(f => f.Id == EtcdFindingId.ClusterDataLost);
 
-        Wording.Mentions(finding.Actions[0].Description, "old.db");
-        Assert.EndsWith("-ClusterName prod -Rollback", finding.Actions[0].Command, StringComparison.Ordinal);
-        Assert.Equal("Clear-EtcdAlarm", finding.Actions[^1].Cmdlet);
+        Assert.Equal(KeepCmdlet, finding.Actions[0].Cmdlet);
+        Wording.Mentions(finding.Actions[1].Description, "old.db");
+        Assert.EndsWith("-ClusterName prod -Rollback", finding.Actions[1].Command, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -166,13 +207,13 @@ public sealed class DataLossFindingTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_topology_from_before_an_accepted_loss_is_refreshed_and_not_restored_on_new_hosts(bool wasRestoredSince)
+    public void A_topology_with_the_ID_and_CA_of_the_hosts_but_another_UID_is_refreshed_and_not_restored_on_new_hosts(bool wasRestoredSince)
     {
         string old = Healthy.Topology.ClusterId!;
         ModelHost member = wasRestoredSince ? Up with { Data = Data.Older } : Up;
         ClusterFacts facts = ModelFacts.Of(
             new([member, member, member]),
-            host => host with { Records = [new(host.ClusterId!, ModelFacts.OtherUid, 2), new(old, ModelFacts.OtherUid, 2)] });
+            host => host with { Records = [new(new(host.ClusterId!), ModelFacts.OtherUid, 2), new(new(old), ModelFacts.OtherUid, 2)] });
 
         EtcdClusterStatus status =
             ClusterStatus.Of(facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(ModelFacts.OtherUid, 9)) });
@@ -194,6 +235,7 @@ public sealed class DataLossFindingTests
     {
         Path = path,
         Cluster = "prod",
+        ClusterId = Healthy.Topology.ClusterId,
         ClusterUid = ModelFacts.Uid,
         Time = ModelFacts.Now,
         Source = "infra0",

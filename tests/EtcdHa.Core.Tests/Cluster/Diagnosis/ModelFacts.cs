@@ -73,7 +73,7 @@ internal static class ModelFacts
             ],
             UidKeys = view.Quorum.Members.Where(m => model.Live == model.Expected && m.ServingState == EtcdServingState.Serving)
                 .ToDictionary(m => m.Member!, _ => new UidKey(Uid, RevisionOf(model.Expected))),
-            Snapshots = [new(Snapshot(topology, "/prod/backup.db", revision: 50))],
+            Snapshots = [Backup(topology, TimelineOf(model, model.Expected), "/prod/backup.db", revision: 50)],
         };
     }
 
@@ -86,6 +86,27 @@ internal static class ModelFacts
         ClusterUid = Uid,
         Members = [.. topology.Members.Select(m => new EtcdSnapshotMember("1", m.Name) { PeerUrls = [m.PeerUrl(topology)] })],
     };
+
+    public static SavedSnapshot Backup(EtcdTopology topology, Timeline timeline, string path, long revision)
+    {
+        EtcdSnapshot snapshot = Snapshot(topology, path, revision);
+        return new(snapshot, new()
+        {
+            Path = path,
+            Cluster = "prod",
+            ClusterId = timeline.ClusterId,
+            ClusterUid = Uid,
+            Timeline = timeline.ToString(),
+            Time = Now,
+            Source = "infra0",
+            Snapshot = snapshot,
+        });
+    }
+
+    // A restore has replaced the older data with the cluster's own.
+    private static Timeline TimelineOf(ModelCluster model, Data data) => data is Data.Own or Data.Empty
+        ? TimelineOf(model, Data.Older).Next(TopologyOf(model, Data.Own).ClusterId!, number: 0, TimelineOrigin.Restore, revision: 0)
+        : new(TopologyOf(model, data).ClusterId!);
 
     private static long RevisionOf(Data data) => data == Data.Older ? 100 : 200;
 
@@ -185,7 +206,7 @@ internal static class ModelFacts
         return new(member, $"ubuntu@{member.Address}", host, certificates, restore, records)
         {
             AppliedSettings = new(HasCaKey: true, null),
-            Records = [new(installed.ClusterId!, data == Data.Foreign ? OtherUid : Uid, Revision: 2)],
+            Records = [new(TimelineOf(model, data), data == Data.Foreign ? OtherUid : Uid, Revision: 2)],
         };
     }
 

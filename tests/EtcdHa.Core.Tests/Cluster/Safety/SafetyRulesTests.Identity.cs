@@ -21,7 +21,7 @@ public sealed partial class SafetyRulesTests
     [InlineData(OwnUid, "c", false, "Member")]
     public void The_UID_decides_the_role_of_a_host_whatever_its_cluster_ID_and_CA(string uid, string id, bool hasSameCa, string expected)
     {
-        InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = [new(id, uid, 5)] };
+        InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = [new(new(id), uid, 5)] };
         host = hasSameCa ? host : WithCa(WithLeaf(host, Make.Now.AddHours(1)), OtherCa());
 
         Assert.Equal(expected, $"{Facts(Prod, host).RoleOf(host)}");
@@ -39,25 +39,25 @@ public sealed partial class SafetyRulesTests
     public void A_host_that_missed_a_restore_is_recognized_by_the_records_of_the_other_hosts()
     {
         InspectedHost missed = WithCa(WithLeaf(Host(Prod, 0, clusterId: 0xB), Make.Now.AddHours(1)), OtherCa());
-        InspectedHost restored = Host(Prod, 1) with { Records = [new("b", OwnUid, 0), new("c", OwnUid, 9)] };
+        InspectedHost restored = Host(Prod, 1) with { Records = [new(new("b"), OwnUid, 0), new(new("c"), OwnUid, 9)] };
 
         Assert.Equal(HostRole.Leftover, Facts(Prod, missed, restored).RoleOf(missed));
-        Assert.Equal(HostRole.Foreign, Facts(Prod, missed with { Records = [new("b", OtherUid, 1)] }, restored).RoleOf(
-            missed with { Records = [new("b", OtherUid, 1)] }));
+        Assert.Equal(HostRole.Foreign, Facts(Prod, missed with { Records = [new(new("b"), OtherUid, 1)] }, restored).RoleOf(
+            missed with { Records = [new(new("b"), OtherUid, 1)] }));
     }
 
     [Fact]
     public void A_member_that_missed_the_acceptance_of_a_data_loss_stays_a_member()
     {
-        InspectedHost missed = Host(Prod, 0) with { Records = [new("c", OtherUid, 9)] };
+        InspectedHost missed = Host(Prod, 0) with { Records = [new(new("c"), OtherUid, 9)] };
 
-        Assert.Equal(HostRole.Member, Facts(Prod, missed, Host(Prod, 1) with { Records = [new("c", OwnUid, 2)] }).RoleOf(missed));
+        Assert.Equal(HostRole.Member, Facts(Prod, missed, Host(Prod, 1) with { Records = [new(new("c"), OwnUid, 2)] }).RoleOf(missed));
     }
 
     [Fact]
     public void An_old_record_does_not_identify_a_host_that_was_reused_by_hand()
     {
-        InspectedHost reused = Foreign(0) with { Records = [new("c", OwnUid, 9)] };
+        InspectedHost reused = Foreign(0) with { Records = [new(new("c"), OwnUid, 9)] };
 
         Assert.Equal(HostRole.Foreign, Facts(Prod, reused).RoleOf(reused));
     }
@@ -78,7 +78,7 @@ public sealed partial class SafetyRulesTests
     {
         InspectedHost wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1)) with
         {
-            Records = [new("b", uid, 9)],
+            Records = [new(new("b"), uid, 9)],
         };
 
         Assert.Equal(expected, $"{Facts(Prod, wiped).RoleOf(wiped)}");
@@ -87,7 +87,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_topology_without_a_UID_gets_the_one_that_is_recorded_for_its_cluster_ID()
     {
-        InspectedHost host = Host(Three, 0) with { Records = [new("a", OtherUid, 1), new("c", OwnUid, 9)] };
+        InspectedHost host = Host(Three, 0) with { Records = [new(new("a"), OtherUid, 1), new(new("c"), OwnUid, 9)] };
 
         Assert.Equal(OwnUid, Facts(Three, host).Identity.Uid);
         Assert.Equal(["c"], Facts(Three, host).Identity.ClusterIds);
@@ -127,7 +127,7 @@ public sealed partial class SafetyRulesTests
     {
         ClusterIdentity snapshot = ClusterIdentity.Of(SnapshotOf("earlier"), null);
 
-        Assert.Equal(Ownership.Ours, Facts(Prod, Host(Prod, 0) with { Records = [new(snapshot.Name, OwnUid, 0)] }).Identity.Owns(snapshot));
+        Assert.Equal(Ownership.Ours, Facts(Prod, Host(Prod, 0) with { Records = [new(new(snapshot.Name), OwnUid, 0)] }).Identity.Owns(snapshot));
     }
 
     [Fact]
@@ -145,11 +145,11 @@ public sealed partial class SafetyRulesTests
         ScheduledBackup own = new("own.db", "c", default, 30) { Uid = OwnUid },
             other = new("other.db", "c", default, 90) { Uid = OtherUid };
         ClusterFacts facts =
-            Facts(Prod, Host(Prod, 0) with { Records = [new("c", OwnUid, 20), new("b", OtherUid, 80)], Backups = [own, other] });
+            Facts(Prod, Host(Prod, 0) with { Records = [new(new("c"), OwnUid, 20), new(new("b"), OtherUid, 80)], Backups = [own, other] });
 
-        Assert.Equal((30, "a scheduled backup on infra0"), (facts.History.Highest!.Revision, facts.History.Highest.Source));
+        Assert.Equal(30, facts.History.Highest);
         Assert.Equal(
-            40, (facts with { Staged = facts.Staged with { Record = new ClusterRecord("c", OwnUid, 40) } }).History.Highest!.Revision);
+            40, (facts with { Staged = facts.Staged with { Record = new ClusterRecord(new("c"), OwnUid, 40) } }).History.Highest);
     }
 
     [Theory]
@@ -188,8 +188,8 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_host_has_the_cluster_IDs_of_its_data_and_of_its_records()
     {
-        Assert.Equal(["c", "b"], ClusterIdentity.OfHost("c", [new("b", OwnUid, 1)], ca: null, peer: null).ClusterIds);
-        Assert.Equal(["b"], ClusterIdentity.OfHost(clusterId: null, [new("b", OwnUid, 1)], ca: null, peer: null).ClusterIds);
+        Assert.Equal(["c", "b"], ClusterIdentity.OfHost("c", [new(new("b"), OwnUid, 1)], ca: null, peer: null).ClusterIds);
+        Assert.Equal(["b"], ClusterIdentity.OfHost(clusterId: null, [new(new("b"), OwnUid, 1)], ca: null, peer: null).ClusterIds);
     }
 
     [Fact]
@@ -207,7 +207,7 @@ public sealed partial class SafetyRulesTests
     [InlineData("b", null, false)]
     public void Only_the_member_IDs_on_hosts_of_this_cluster_identify_the_cluster(string id, string? uid, bool expected)
     {
-        InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = uid is null ? [] : [new(id, uid, 5)] };
+        InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = uid is null ? [] : [new(new(id), uid, 5)] };
 
         Assert.Equal(expected, Facts(Prod, host).Identity.UniqueValues.Contains(host.MemberId));
     }
@@ -216,7 +216,7 @@ public sealed partial class SafetyRulesTests
     public void A_wiped_host_with_the_same_CA_and_no_record_could_join_the_cluster()
     {
         InspectedHost wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1));
-        InspectedHost recorded = wiped with { Records = [new("b", OtherUid, 9)] };
+        InspectedHost recorded = wiped with { Records = [new(new("b"), OtherUid, 9)] };
 
         Assert.Equal(HostRole.Empty, Facts(Prod, wiped).RoleOf(wiped));
         Assert.Equal(HostRole.Empty, Facts(Three, recorded).RoleOf(recorded));
@@ -242,8 +242,8 @@ public sealed partial class SafetyRulesTests
         EtcdTopology unknown = Prod with { ClusterId = null, ClusterUid = null };
 
         Assert.Equal(derived, ClusterIdentity.ChooseUid(unknown, "c", "ca", [], [derived]));
-        Assert.Equal(OwnUid, ClusterIdentity.ChooseUid(unknown, "c", "ca", [new("b", OwnUid, 1)], [null, OwnUid]));
-        Assert.Equal(ClusterUid.Derive("b", "ca"), ClusterIdentity.ChooseUid(unknown, "b", "ca", [new("a", OwnUid, 1)], [derived]));
+        Assert.Equal(OwnUid, ClusterIdentity.ChooseUid(unknown, "c", "ca", [new(new("b"), OwnUid, 1)], [null, OwnUid]));
+        Assert.Equal(ClusterUid.Derive("b", "ca"), ClusterIdentity.ChooseUid(unknown, "b", "ca", [new(new("a"), OwnUid, 1)], [derived]));
     }
 
     [Fact]
@@ -252,8 +252,8 @@ public sealed partial class SafetyRulesTests
         EtcdTopology topology = Prod with { ClusterId = "c", ClusterUid = OwnUid };
 
         Assert.Equal(OwnUid, ClusterIdentity.ChooseUid(topology, "c", "ca", [], []));
-        Assert.Equal(OwnUid, ClusterIdentity.ChooseUid(topology, "c", "ca", [new("c", "other", 9), new("c", OwnUid, 1)], []));
-        Assert.Equal("other", ClusterIdentity.ChooseUid(topology, "c", "ca", [new("c", "other", 1)], []));
+        Assert.Equal(OwnUid, ClusterIdentity.ChooseUid(topology, "c", "ca", [new(new("c"), "other", 9), new(new("c"), OwnUid, 1)], []));
+        Assert.Equal("other", ClusterIdentity.ChooseUid(topology, "c", "ca", [new(new("c"), "other", 1)], []));
         Assert.Equal(ClusterUid.Derive("b", "ca"), ClusterIdentity.ChooseUid(topology, "b", "ca", [], []));
     }
 

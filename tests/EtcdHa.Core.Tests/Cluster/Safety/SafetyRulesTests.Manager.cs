@@ -21,7 +21,7 @@ public sealed partial class SafetyRulesTests
         ChangeRequest[] api =
         [
             new(Auxiliary, all), new(Operate, all), new(ScheduleBackups, all), new(Migrate, all), new RemoveMemberRequest(last),
-            new RemoveUnknownMemberRequest(all, "9"), new DefragmentRequest(all, IsOffline: false), new AcceptDataLossRequest(all, []),
+            new RemoveUnknownMemberRequest(all, "9"), new DefragmentRequest(all, IsOffline: false), new KeepDataRequest(all, [], []),
         ];
         ChangeRequest[] pod =
         [

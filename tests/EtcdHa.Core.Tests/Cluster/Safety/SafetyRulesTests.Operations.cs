@@ -103,9 +103,9 @@ public sealed partial class SafetyRulesTests
         ClusterFacts unbuilt = Facts(first, Empty(first, 0));
 
         Assert.Equal(HostRole.Leftover, facts.RoleOf(Host(Three, 2, clusterId: 0xB)));
-        Assert.Equal(HostRole.Leftover, facts.RoleOf(renewed with { Records = [new("c", OwnUid, 1)] }));
+        Assert.Equal(HostRole.Leftover, facts.RoleOf(renewed with { Records = [new(new("c"), OwnUid, 1)] }));
         Assert.Equal(HostRole.Foreign, facts.RoleOf(renewed));
-        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithCa(renewed with { Records = [new("c", OwnUid, 1)] }, OtherCa())));
+        Assert.Equal(HostRole.Foreign, facts.RoleOf(WithCa(renewed with { Records = [new(new("c"), OwnUid, 1)] }, OtherCa())));
         Assert.Equal(HostRole.Foreign, facts.RoleOf(Uninstalled(renewed)));
         Assert.Equal(HostRole.Foreign, facts.RoleOf(WithoutCertificates(renewed)));
         Assert.Equal(HostRole.Foreign, facts.RoleOf(Stopped(WithoutCertificates(renewed))));

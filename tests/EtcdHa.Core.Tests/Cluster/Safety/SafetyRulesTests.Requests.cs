@@ -384,7 +384,7 @@ public sealed partial class SafetyRulesTests
     [InlineData("SSS lost other-cluster", NoList)]
     [InlineData("NNN lost no-client", NoClient)]
     public void A_data_loss_is_accepted_only_if_no_member_that_is_down_has_data(string state, string? expected)
-        => AssertOutcome(expected, state, _ => new AcceptDataLossRequest(Three.Members, []));
+        => AssertOutcome(expected, state, _ => new KeepDataRequest(Three.Members, [], []));
 
     [Theory]
     [InlineData(OwnUid, null)]
@@ -393,7 +393,7 @@ public sealed partial class SafetyRulesTests
     {
         EtcdBackup newer = BackupOf(SnapshotOf(token: null) with { Revision = 90, ClusterUid = uid }, uid);
 
-        AssertOutcome(expected, "SSS", _ => new AcceptDataLossRequest(Three.Members, [newer]));
+        AssertOutcome(expected, "SSS", _ => new KeepDataRequest(Three.Members, [newer], []));
     }
 
     [Theory]
@@ -426,7 +426,7 @@ public sealed partial class SafetyRulesTests
             (new RepairMemberRequest(all[0], all[0]), RepairMember, WithData),
             (new ChangeMemberRequest(all[0], Fourth), ChangeMember, FactParts.Quorum),
             (new RestoreRequest(all), Restore, FactParts.None),
-            (new AcceptDataLossRequest(all, []), Operate, FactParts.Quorum | FactParts.UidKeys),
+            (new KeepDataRequest(all, [], []), Operate, FactParts.Quorum | FactParts.UidKeys),
         ];
 
         Assert.All(table, row => Assert.Equal((row.Operation, row.Needs), (row.Request.Operation, row.Request.Needs)));

@@ -53,7 +53,7 @@ public sealed partial class SafetyRulesTests
         "no-ca" => (facts with { Staged = facts.Staged with { Ca = null } }, view),
         "staged-key" => (facts with { Staged = facts.Staged with { HasCaKey = true } }, view),
         "rotating" => (facts with { Staged = facts.Staged with { IsRotatingCa = true } }, view),
-        "lost" => (facts with { Staged = facts.Staged with { Record = new ClusterRecord("c", OwnUid, 90) } }, view),
+        "lost" => (facts with { Staged = facts.Staged with { Record = new ClusterRecord(new("c"), OwnUid, 90) } }, view),
         "no-client" => (facts with { EtcdFailure = new EtcdCertificateException(EtcdError.ClientCertificateMissing, "client.crt") }, view),
         "no-majority"
             => (facts with { Comparison = [.. facts.Comparison.Select(row => row with { State = EtcdDataState.NoMajority })] }, view),

@@ -239,7 +239,7 @@ public sealed class ClusterBackupTests : IDisposable
 
         IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_files.Path);
         IEnumerable<string> Outdated() => new BackupRetention(1, 0, 0, 0)
-            .SelectForDeletion(BackupFiles.FindIn(_files.Path), b => BackupFiles.IsIntact(b, token), Assert.Fail).Select(b => b.Path);
+            .SelectForDeletion(BackupFiles.FindIn(_files.Path), b => BackupFiles.IsIntact(b, token)).Select(b => b.Path);
         Assert.Equal([backups[1].Path], Outdated());
 
         using (FileStream newest = File.OpenWrite(backups[0].Path))

@@ -53,6 +53,6 @@ public sealed class ClusterRecognitionTests
     {
         Certificates = new Dictionary<string, string> { [KubeadmCertificates.CaName] = Cas[facts[2]] },
         ClusterId = facts[1],
-        Records = facts[3].Length == 0 ? [] : [new(facts[1], facts[3], 1)],
+        Records = facts[3].Length == 0 ? [] : [new(new(facts[1]), facts[3], 1)],
     };
 }

@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
-using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Tests.Cluster.Safety;
 using EtcdHa.Core.Tests.Configuration.Topology;
+using EtcdHa.Core.Tests.Documents.Pki;
 
 namespace EtcdHa.Core.Tests.Host.BackupTimer;
 
@@ -15,11 +17,10 @@ public sealed class BackupScriptTests
     private const int Now = 1_800_000_000;
     private const int Hour = 3600;
     private const string Uid = "00000000-0000-0000-0000-00000000000a";
+    private const string CaPath = "/etc/kubernetes/pki/etcd/ca.crt";
 
-    public static MatrixTheoryData<int, string, bool> Histories { get; } = new(
-        [0, 10, 90],
-        ["", "20 true false", "90 true false", "5 false false", "90 false false", "8 true true", "8 false true"],
-        [true, false]);
+    private static readonly EtcdBackupScheduleSettings Copying
+        = new() { Copy = new() { Command = "mkdir -p /run/offsite && cp -R \"$BACKUP_DIR\"/. /run/offsite" } };
 
     // The interval is 6 hours, so a record is recent for 7.5 hours.
     [Theory]
@@ -90,28 +91,55 @@ public sealed class BackupScriptTests
             left.Order());
     }
 
-    // The member is at revision 50.
     [Theory]
-    [InlineData(90, true, 1)]
-    [InlineData(20, false, 1)] // The empty cluster has passed the old revision.
-    [InlineData(20, false, 0)]
-    public async Task After_a_data_loss_the_timer_warns_and_deletes_nothing(int oldRevision, bool hasKey, int leader)
+    [MemberData(nameof(TimelineCases.Names), MemberType = typeof(TimelineCases))]
+    public async Task The_timer_finds_the_timeline_prunes_within_it_and_copies_the_backup(string name)
+    {
+        TimelineCase given = TimelineCases.All[name];
+        TimelinePoint member = TimelinePoint.Parse(given.Member);
+        TimelinePoint[] earlier = [.. given.Backups.Select(TimelinePoint.Parse)];
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/run/uid", member.HasKey ? Uid : "");
+        foreach (TimelinePoint record in given.Records.Select(TimelinePoint.Parse))
+        {
+            host.Write($"{ClusterRecord.Folder}/{record.ClusterId}", $"{Uid} {record.Revision} {record.Timeline} {Word(record.HasKey)}\n");
+        }
+
+        foreach (TimelinePoint backup in earlier)
+        {
+            string file = $"{BackupScript.Folder}/c-2021-01-01T00000{Array.IndexOf(earlier, backup)}Z-r{backup.Revision}";
+            host.Write($"{file}.db", "");
+            host.Write($"{file}.info", $"{Uid} {Word(backup.HasLeader)} {Word(backup.HasKey)} {backup.Timeline}\n");
+        }
+
+        int exitCode = await RunAsync(host, member.HasLeader ? 1 : 0, "", Copying with { KeepLast = 2 }, member.Revision);
+
+        ScheduledBackup[] left = [.. (await BackupsAsync(host)).OrderBy(backup => backup.Time)];
+        EtcdBackup copy = Assert.Single(BackupFiles.FindIn(host["/run/offsite"]));
+        Assert.Equal((0, given.Timeline, given.Timeline), (exitCode, left[^1].Timeline.ToString(), copy.Timeline));
+        Assert.Equal(given.Deleted, earlier.Select(b => b.Revision).Except(left[..^1].Select(b => b.Revision)).Order());
+
+        static string Word(bool value) => value ? "true" : "false";
+    }
+
+    [Fact]
+    public async Task After_kubeadm_reset_the_timer_copies_the_backups_of_the_new_cluster_under_the_UID_that_an_import_derives()
     {
         await using TestHost host = await TestHost.CreateAsync();
-        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r{oldRevision}.db", "");
-        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r5.db", "");
-        host.Write($"{ClusterRecord.Folder}/c", $"{Uid} 10\n");
-        host.Write("/run/uid", hasKey ? Uid : "");
+        string ca = Make.Ca().Pem;
+        host.Write("/etc/kubernetes/kubelet.conf", "");
+        host.Write($"{ClusterRecord.Folder}/c", $"{Uid} 90 c true\n");
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r90.db", "");
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r90.info", $"{Uid} true true c\n");
+        host.Write(CaPath, ca);
+        File.SetLastWriteTimeUtc(host[CaPath], DateTime.UtcNow.AddHours(1));
+        host.Write("/run/uid", "");
 
-        Assert.Equal(0, await RunAsync(host, leader, "", new() { KeepLast = 1 }));
+        Assert.Equal(0, await RunAsync(host, leader: 1, "", Copying with { KeepLast = 1 }));
 
-        IReadOnlyList<ScheduledBackup> backups =
-            await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
-        Assert.Equal(
-            [(5, false), (oldRevision, false), (50, true)],
-            backups.OrderBy(b => (b.Time, b.Revision)).Select(b => ((int)b.Revision, b.IsAfterDataLoss)));
-        Assert.Contains("lost data", host.Read(BackupScript.StatusPath), StringComparison.Ordinal);
-        Assert.Equal($"{Uid} 10\n", host.Read($"{ClusterRecord.Folder}/c"));
+        EtcdBackup copy = Assert.Single(BackupFiles.FindIn(host["/run/offsite"]));
+        Assert.Equal((ClusterUid.Derive("c", new PlacedCertificate(ca, default).Document!.Sha256), "c"), (copy.ClusterUid, copy.Timeline));
+        Assert.Equal(2, (await BackupsAsync(host)).Count);
     }
 
     [Theory]
@@ -121,7 +149,7 @@ public sealed class BackupScriptTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r90.db", "");
-        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r90.info", $"{ClusterUid.New()} true true false\n");
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r90.info", $"{ClusterUid.New()} true true c\n");
         host.Write($"{ClusterRecord.Folder}/c", $"{Uid} 10\n");
         host.Write("/run/uid", Uid);
 
@@ -131,22 +159,22 @@ public sealed class BackupScriptTests
             await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
         Assert.Equal(2, backups.Count);
         Assert.Equal(
-            (Uid, leader != 0, false), backups.Where(b => b.Revision == 50).Select(b => (b.Uid, b.HasLeader, b.IsAfterDataLoss)).Single());
-        Assert.Equal($"{Uid} {recorded}\n", host.Read($"{ClusterRecord.Folder}/c"));
+            (Uid, leader != 0, "c"), backups.Where(b => b.Revision == 50).Select(b => (b.Uid, b.HasLeader, b.Timeline.Name)).Single());
+        Assert.StartsWith($"{Uid} {recorded}", host.Read($"{ClusterRecord.Folder}/c"), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(10, 50, 0)]
-    [InlineData(90, 90, 1)]
-    public async Task A_follower_records_the_revision_and_takes_a_backup_only_as_evidence_of_a_loss(int before, int after, int backups)
+    [InlineData(10, "c")]
+    [InlineData(90, "c,c.1:break:90")]
+    public async Task A_follower_records_its_timeline_and_revision_and_takes_no_backup(int before, string timeline)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write($"{ClusterRecord.Folder}/c", $"{Uid} {before}\n");
 
         Assert.Equal(0, await RunAsync(host, leader: 2, $"2 {Now - Hour}"));
 
-        Assert.Equal($"{Uid} {after}\n", host.Read($"{ClusterRecord.Folder}/c"));
-        Assert.Equal(backups, Directory.GetFiles(host[BackupScript.Folder], "*.db").Length);
+        Assert.Equal($"{Uid} 50 {timeline} true\n", host.Read($"{ClusterRecord.Folder}/c"));
+        Assert.Empty(await BackupsAsync(host));
     }
 
     [Fact]
@@ -154,9 +182,10 @@ public sealed class BackupScriptTests
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r5.db", "");
+        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r5.info", $"{Uid} true true c\n");
         host.Write("/run/uid", "");
 
-        Assert.Equal(1, await RunAsync(host, leader: 1, "", new() { KeepLast = 1 }));
+        Assert.Equal(0, await RunAsync(host, leader: 1, "", new() { KeepLast = 1 }));
 
         Assert.Equal(2, Directory.GetFiles(host[BackupScript.Folder], "*.db").Length);
     }
@@ -170,58 +199,27 @@ public sealed class BackupScriptTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write($"{ClusterRecord.Folder}/b", $"{recorded} 10\n");
 
-        Assert.Equal(expected ? 0 : 1, await RunAsync(host, leader: 1, ""));
+        Assert.Equal(0, await RunAsync(host, leader: 1, ""));
+        Assert.Equal(expected, Assert.Single(await BackupsAsync(host)).Uid == Uid);
 
         Assert.Equal(expected, File.Exists(host[$"{ClusterRecord.Folder}/c"]));
     }
 
-    [Fact]
-    public async Task Retention_continues_after_a_manual_restore_that_bumped_the_revision()
-    {
-        await using TestHost host = await TestHost.CreateAsync();
-        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r8.db", "");
-        host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r8.info", $"{Uid} true true true\n");
-
-        Assert.Equal(0, await RunAsync(host, leader: 1, "", new() { KeepLast = 1 }, revision: 1_000_000_020));
-
-        Assert.EndsWith("-r1000000020.db", Assert.Single(Directory.GetFiles(host[BackupScript.Folder], "*.db")), StringComparison.Ordinal);
-    }
-
-    // The member is at revision 50. The earlier backup is "REVISION HAS_KEY IS_AFTER_LOSS".
-    [Theory]
-    [Soak]
-    [MemberData(nameof(Histories))]
-    public async Task The_timer_and_the_workstation_agree_whether_data_was_lost(int recorded, string earlier, bool hasKey)
-    {
-        await using TestHost host = await TestHost.CreateAsync();
-        host.Write($"{ClusterRecord.Folder}/c", $"{Uid} {recorded}\n");
-        host.Write("/run/uid", hasKey ? Uid : "");
-        if (earlier.Split(' ', 2) is [var revision, var flags])
-        {
-            host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r{revision}.db", "");
-            host.Write($"{BackupScript.Folder}/c-2021-01-01T000000Z-r{revision}.info", $"{Uid} true {flags}\n");
-        }
-
-        EtcdMember member = Samples.Guide().Members[0];
-        ClusterHistory history = new ClusterHistory(new(Uid)).With(member.Name, [new ClusterRecord("c", Uid, recorded)])
-            .With(member, await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken));
-
-        Assert.Equal(0, await RunAsync(host, leader: 1, ""));
-
-        IReadOnlyList<ScheduledBackup> backups =
-            await host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
-        DataLoss? loss = history.LossOf("c", new Dictionary<EtcdMember, UidKey> { [member] = new(hasKey ? Uid : null, 50) });
-        Assert.Equal(loss is not null, backups.Single(backup => backup.Revision == 50).IsAfterDataLoss);
-    }
+    private static Task<IReadOnlyList<ScheduledBackup>> BackupsAsync(TestHost host)
+        => host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
 
     private static async Task<int> RunAsync(
-        TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null, int revision = 50)
+        TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null, long revision = 50)
     {
         EtcdTopology topology = Samples.Guide();
         host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], schedule ?? new()));
         host.Write("/var/lib/etcd/member/snap/db", "");
         host.Write("/etc/kubernetes/pki/etcd/healthcheck-client.key", "");
         host.Write("/run/writes", "");
+        if (!File.Exists(host[CaPath]))
+        {
+            host.Write(CaPath, "");
+        }
         host.Install("date", $"if [ \"$1\" = +%s ]; then echo {Now}; else exec /usr/bin/date \"$@\"; fi");
         host.Write("/run/image/etcdctl", $"""
             #!/bin/sh

@@ -43,7 +43,6 @@ public sealed class SurfaceTests : CommandTest
 
     [Theory]
     [InlineData("Import-EtcdCluster", "KubernetesVersion", "Refresh")]
-    [InlineData("Clear-EtcdAlarm", "Recover", "AcceptDataLoss")]
     [InlineData("Remove-EtcdMember", "Member", "MemberId")]
     [InlineData("Test-EtcdSnapshot", "Usage", "Quiet")]
     [InlineData("Test-EtcdSnapshot", "Usage", "Topology")]
@@ -53,7 +52,6 @@ public sealed class SurfaceTests : CommandTest
     [Theory]
     [InlineData("Import-EtcdCluster", "SourceCluster", "Refresh")]
     [InlineData("Clear-EtcdAlarm", "KeepRevision", "Recover")]
-    [InlineData("Clear-EtcdAlarm", "BackupPath", "AcceptDataLoss")]
     [InlineData("Export-EtcdStatus", "PassThru", "Path")]
     [InlineData("Test-EtcdSnapshot", "StagingPath", "Topology")]
     public void A_parameter_requires_the_one_that_gives_it_an_effect(string cmdlet, string parameter, string required)
@@ -146,6 +144,7 @@ public sealed class SurfaceTests : CommandTest
     [InlineData("Update-EtcdCertificateAuthority")]
     [InlineData("Unregister-EtcdBackupSchedule")]
     [InlineData("Clear-EtcdAlarm")]
+    [InlineData("Confirm-EtcdClusterData -ClusterName prod")]
     [InlineData("Add-EtcdMember infra3=10.0.0.9")]
     [InlineData("Restore-EtcdCluster -FromMember infra0 -ClusterName x")]
     public void A_cmdlet_for_the_whole_cluster_has_no_Member_and_refuses_the_result_of_one_member(string call)

@@ -56,6 +56,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
         {
             ["Add-EtcdMember"] = "-WhatIf",
             ["Clear-EtcdAlarm"] = "",
+            ["Confirm-EtcdClusterData"] = "DataLossNotFound",
             ["Copy-EtcdClientFiles"] = "",
             ["Copy-EtcdMemberFiles"] = "",
             ["Install-EtcdImage"] = "",

@@ -69,6 +69,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
         HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new()
         {
             ["Clear-EtcdAlarm"] = "",
+            ["Confirm-EtcdClusterData"] = "DataLossNotFound",
             ["Copy-EtcdClientFiles"] = "",
             ["Install-EtcdImage"] = "",
             ["Install-EtcdKubeletService"] = "",

@@ -16,6 +16,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
     private static Dictionary<string, string> Unaffected => new()
     {
         ["Clear-EtcdAlarm"] = "",
+        ["Confirm-EtcdClusterData"] = "DataLossNotFound",
         ["Install-EtcdImage"] = "",
         ["Install-EtcdKubeletService"] = "",
         ["Move-EtcdLeader"] = "-WhatIf",

@@ -81,7 +81,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         // is tested in MembershipTests, MemberTests, RestoreTests, RollingUpgradeTests, ExternalConfigTests and MigrationTests.
         string[] elsewhere =
         [
-            "Add-EtcdMember", "Clear-EtcdAlarm", "Move-EtcdCluster", "Repair-EtcdMember", "Restore-EtcdCluster",
+            "Add-EtcdMember", "Clear-EtcdAlarm", "Confirm-EtcdClusterData", "Move-EtcdCluster", "Repair-EtcdMember", "Restore-EtcdCluster",
             "Start-EtcdMember", "Update-EtcdExternalConfig",
         ];
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());

@@ -15,6 +15,7 @@ internal static class HostChangingCommands
     {
         ["Add-EtcdMember"] = "T | Add-EtcdMember infra4=10.0.0.10",
         ["Clear-EtcdAlarm"] = "T | Clear-EtcdAlarm",
+        ["Confirm-EtcdClusterData"] = "T | Confirm-EtcdClusterData -ClusterName \"$(T)\"",
         ["Copy-EtcdClientFiles"] = "T | Copy-EtcdClientFiles ubuntu@10.0.0.10",
         ["Copy-EtcdMemberFiles"] = "T | Copy-EtcdMemberFiles -Member $member",
         ["Install-EtcdCluster"] = "T | Install-EtcdCluster -Member $member",

@@ -90,7 +90,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[0].Ctl("ctl put kept yes");
         Repair();
         string snapshot = Directory.GetFiles(folder.Staging, "snapshot-*.db").Single();
-        Assert.Equal("DataLossNotFound", folder.ErrorOf("T | Clear-EtcdAlarm -AcceptDataLoss \"$(T)\" -BackupPath ./backups"));
+        Assert.Equal("DataLossNotFound", folder.ErrorOf("T | Confirm-EtcdClusterData -ClusterName \"$(T)\" -BackupPath ./backups"));
 
         // Three later snapshots would be enough to push the first one out.
         File.Copy(snapshot, $"{folder.Staging}/snapshot-20990101T000000Z.db");
@@ -99,7 +99,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         Repair();
 
         Assert.True(File.Exists(snapshot));
-        folder.Succeed(Status(folder, "-BackupPath ./backups").NextSteps[0].Command);
+        folder.Succeed(FirstForEarlierData(Status(folder, "-BackupPath ./backups")).Command);
         Assert.All(hosts, host => Assert.Equal("yes", host.Kept()));
 
         void Repair() => folder.Succeed("T | Stop-EtcdMember -Member infra2; T | Repair-EtcdMember -Member infra2");
@@ -117,8 +117,8 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[3].Root("systemctl stop kubelet; pkill -x etcd; while pgrep -x etcd; do sleep 0.1; done");
         MemberData.StartEmpty(hosts[1], hosts[2]);
 
-        hosts[3].Root(string.Join(" && ", ShellAdvice.CommandsIn(Status(folder, "").NextSteps[0].Description)));
-        string advice = Status(folder, "").NextSteps[0].Command;
+        hosts[3].Root(string.Join(" && ", ShellAdvice.CommandsIn(FirstForEarlierData(Status(folder, "")).Description)));
+        string advice = FirstForEarlierData(Status(folder, "")).Command;
         colleague.Succeed(Status(colleague, "").NextSteps[0].Command);
         folder.Succeed(advice);
 
@@ -129,6 +129,9 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
 
     private static EtcdClusterStatus Status(OperatorFolder folder, string options)
         => folder.Succeed($"T | Get-EtcdCluster {options}").As<EtcdClusterStatus>().Single();
+
+    private static EtcdAction FirstForEarlierData(EtcdClusterStatus status)
+        => status.NextSteps.First(step => step.Condition != EtcdActionCondition.PresentDataIsWanted);
 
     private static string Uid(OperatorFolder folder) => folder.Succeed("(T).ClusterUid").As<string>().Single();
 }

@@ -1,11 +1,15 @@
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>A new UID for a cluster that has lost data.</summary>
-/// <param name="Backups">Backups that may be the only evidence of the loss.</param>
-internal sealed record AcceptDataLossRequest(IReadOnlyList<EtcdMember> Targets, IReadOnlyList<EtcdBackup> Backups)
+/// <summary>The operator's answer to a break: the cluster goes on with its present data.</summary>
+/// <param name="Backups">Backups that may be the only evidence of the break.</param>
+/// <param name="Snapshots">The same for snapshots from other tools.</param>
+internal sealed record KeepDataRequest(
+    IReadOnlyList<EtcdMember> Targets, IReadOnlyList<EtcdBackup> Backups, IReadOnlyList<SavedSnapshot> Snapshots)
     : ChangeRequest(ClusterOperation.Operate, Targets)
 {
     public override FactParts Needs => FactParts.Quorum | FactParts.UidKeys;
+
+    public TimelineBreak? BreakIn(ClusterFacts facts) => (facts with { Backups = Backups, Snapshots = Snapshots }).Break;
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
@@ -21,7 +25,7 @@ internal sealed record AcceptDataLossRequest(IReadOnlyList<EtcdMember> Targets, 
             return new EtcdClusterException(EtcdError.DataLossMemberDown, down.Member) { Subject = down.Member };
         }
 
-        return facts.RecordedHistory.With(Backups).LossOf(facts.ClusterId, facts.UidKeys) is null
+        return BreakIn(facts) is null
             ? new EtcdClusterException(EtcdError.DataLossNotFound, topology) { Subject = topology }
             : null;
     }

@@ -1,0 +1,36 @@
+using EtcdHa.Core.Configuration.Topology;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>The timelines of one cluster UID that some records and backups name, with their ancestors.</summary>
+internal sealed class TimelineTree
+{
+    private readonly Timeline[] _accepted;
+    private readonly Timeline[] _open;
+
+    public TimelineTree(IEnumerable<Timeline?> known)
+    {
+        Timeline[] all = [.. known.OfType<Timeline>().Distinct().SelectMany(timeline => timeline.Lineage)];
+        _accepted = [.. all.Where(timeline => !timeline.IsOpen).GroupBy(timeline => timeline.Name).Select(same => same.MaxBy(t => t.Depth)!)];
+        _open = [.. all.Where(timeline => !_accepted.Any(timeline.Is)).DistinctBy(timeline => timeline.Name)];
+    }
+
+    /// <summary>The timelines that began with a break, and whose data the operator has not chosen.</summary>
+    public IReadOnlyList<Timeline> Open => _open;
+
+    /// <summary>The timelines that no restore has stopped and no kept break has replaced. Each may still have a running cluster.</summary>
+    public IEnumerable<Timeline> Heads => _accepted.Where(timeline => !_accepted.Any(later => Ends(later, timeline)));
+
+    /// <summary>Returns the heads to which a cluster ID leads through the restores that stopped their parent.</summary>
+    public IEnumerable<Timeline> HeadsFrom(string clusterId) => Heads.Where(head => Continues(head, clusterId));
+
+    /// <summary>Returns the timeline of data of which only the cluster ID is known; null unless the ID has exactly one accepted timeline.</summary>
+    public Timeline? OnlyOneWith(string clusterId) => _accepted.Where(t => t.ClusterId == clusterId).ToArray() is [var only] ? only : null;
+
+    private static bool Ends(Timeline later, Timeline timeline)
+        => (later.Origin != TimelineOrigin.Fork && timeline.Is(later.Parent))
+            || (later.ClusterId == timeline.ClusterId && later.Number > timeline.Number);
+
+    private static bool Continues(Timeline head, string clusterId)
+        => head.Lineage.FirstOrDefault(t => t.ClusterId == clusterId || t.Origin == TimelineOrigin.Fork)?.ClusterId == clusterId;
+}

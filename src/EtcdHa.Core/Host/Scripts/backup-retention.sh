@@ -1,0 +1,57 @@
+# shellcheck shell=sh disable=SC2154
+# The functions with which backup.sh lists and deletes the earlier backups. BackupRetention.cs has the same rules for the workstation.
+
+# Prints "REVISION TIMELINE HAS-UID-KEY HAS-LEADER FILE" for each backup of this cluster ID and UID, with the highest revision first.
+# Timestamps decide only between equal revisions, because the clock may have been wrong.
+list_backups() {
+    for old in "$cluster"-*.db; do
+        owner=$cluster_uid has_leader=true has_key=false old_timeline=$cluster old_revision=${old##*-r}
+        [ ! -f "${old%.db}.info" ] || read -r owner has_leader has_key old_timeline < "${old%.db}.info" || :
+        if [ -f "$old" ] && [ "$owner" = "$cluster_uid" ] && [ "${old_revision%.db}" -ge 0 ] 2>/dev/null; then
+            echo "${old_revision%.db} ${old_timeline:-$cluster} ${has_key:-false} ${has_leader:-true} $old"
+        fi
+    done | sort -k1,1nr -k5,5r
+}
+
+# Reads the lines of list_backups, and prints the files that the retention policy keeps.
+apply_policy() (
+    periods=
+    # Succeeds for the first backup of a day or a week.
+    is_first_of() { case "$periods " in *" $1 "*) return 1 ;; esac; periods="$periods $1"; }
+    while read -r _ _ _ _ old; do
+        day=${old#*-}
+        day=${day%%T*}
+        is_kept=$((keep > 0)) keep=$((keep - 1))
+        if [ "$keep_daily" -gt 0 ] && is_first_of "$day"; then is_kept=1 keep_daily=$((keep_daily - 1)); fi
+        if [ "$keep_weekly" -gt 0 ] && is_first_of "$(date -u -d "$day" +%G-W%V)"; then is_kept=1 keep_weekly=$((keep_weekly - 1)); fi
+        [ "$is_kept" = 0 ] || printf ' %s' "$old"
+    done
+)
+
+# Applies the policy to the timeline of the new backup. The other timelines have ended, and keep their backups. Only a few of those
+# that began with an unanswered break stay, so that repeated wipes do not fill the disk.
+prune() {
+    parse_timeline "$timeline"
+    own_label=$label
+    backups=$(list_backups)
+    own_backups=$(printf '%s\n' "$backups" | while read -r r t rest; do
+        parse_timeline "$t"
+        [ "$label" != "$own_label" ] || echo "$r $t $rest"
+    done)
+    # The second list has only the backups with a leader, so that the others cannot displace them.
+    kept="$name$(printf '%s\n' "$own_backups" | apply_policy)$(printf '%s\n' "$own_backups" | grep -v ' false [^ ]*$' | apply_policy)"
+    printf '%s\n' "$backups" | {
+        kept_labels= room=$keep_breaks
+        while read -r _ t _ _ old; do
+            parse_timeline "$t"
+            if [ "$label" = "$own_label" ]; then
+                case " $kept " in *" $old "*) continue ;; esac
+            else
+                is_open "$t" && ! includes "$timeline" "$t" || continue
+                case "$kept_labels " in *" $label "*) continue ;; esac
+                if [ "$room" -gt 0 ]; then kept_labels="$kept_labels $label" room=$((room - 1)); continue; fi
+            fi
+            rm -f -- "$old" "${old%.db}.info"
+        done
+    }
+}

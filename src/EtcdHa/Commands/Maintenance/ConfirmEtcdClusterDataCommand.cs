@@ -1,0 +1,74 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.Maintenance;
+using EtcdHa.Paths;
+
+namespace EtcdHa.Commands;
+
+/// <summary>Keeps the present data of a cluster that has gone back in time or has lost its UID key.</summary>
+/// <remarks>
+/// <para>Get-EtcdCluster reports ClusterDataLost if a cluster is below a revision that it had reached, or lacks the key
+/// /etcdha/cluster-uid. EtcdHa cannot know whether such a break is a loss, a rollback on purpose or a false alarm. If you need the earlier
+/// data, restore it with Restore-EtcdCluster. If the present data is correct, run this cmdlet.</para>
+/// <para>The cmdlet records on every host that the cluster goes on with a new timeline, and writes the UID key if it is missing. It
+/// restarts nothing and deletes nothing. The cluster keeps its UID, and you can still restore the earlier backups by their file names. All
+/// members that have data must be healthy, and all hosts must be reachable.</para>
+/// <para>The cmdlet returns one EtcdOperation object. If the operation fails, the cmdlet reports a terminating error. See
+/// about_EtcdHa_Operations.</para>
+/// <para>See about_EtcdHa_DataLoss.</para>
+/// </remarks>
+/// <example>
+/// <summary>Keep the data after a rollback by hand</summary>
+/// <code>Confirm-EtcdClusterData ./etcd.yaml -ClusterName prod -BackupPath ./backups</code>
+/// <para>Prompts for confirmation. Afterwards, Get-EtcdCluster no longer reports the break.</para>
+/// </example>
+[Cmdlet(VerbsLifecycle.Confirm, "EtcdClusterData", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[OutputType(typeof(EtcdOperation))]
+public sealed class ConfirmEtcdClusterDataCommand : ProcedureCommand
+{
+    private IReadOnlyList<EtcdBackup> _backups = [];
+    private IReadOnlyList<SavedSnapshot> _snapshots = [];
+
+    /// <summary>
+    /// The name of the cluster, as a safeguard against changing the wrong one. If the topology has no name, specify the member names,
+    /// separated by commas.
+    /// </summary>
+    [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(ClusterNameCompleter))]
+    public string[] ClusterName { get; set; } = [];
+
+    /// <summary>
+    /// The backup folders that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
+    public string[] BackupPath { get; set; } = [];
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
+    /// <summary>Hides -ClusterThrottleLimit, because the parameters name one cluster.</summary>
+    public override int ClusterThrottleLimit { get; set; } = 1;
+
+    private protected override string Activity => "Keeping the present data";
+
+    private protected override StagingUse Staging => StagingUse.IfPresent;
+
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(members);
+
+    private protected override void Collect()
+    {
+        string[] folders = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
+        _backups = [.. folders.SelectMany(BackupFiles.FindIn)];
+        _snapshots = SnapshotFiles.Read(SnapshotFiles.OthersIn(folders, _backups), WriteVerbose, CancellationToken.None);
+    }
+
+    private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new KeepDataProcedure(context, RequestFor(members), string.Join(',', ClusterName));
+
+    private KeepDataRequest RequestFor(IReadOnlyList<EtcdMember> members) => new(members, _backups, _snapshots);
+}
