@@ -145,10 +145,14 @@ internal sealed class ClusterFactsReader(
         return facts with { ForcingNewCluster = await forcing, CertificateNotAfter = await expiry };
     }
 
-    // Queries only the hosts on which etcd runs. A host that did not answer over SSH would cost a second timeout.
+    // Queries only the hosts on which etcd runs. A host that did not answer over SSH would cost a second timeout. A DNS
+    // name may lead to another host by now.
     private async Task<IReadOnlyList<EtcdEndpointHealth>> CheckRunningAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
-        EtcdMember[] running = [.. facts.OwnHosts.Where(h => h.Etcd.Own.Count > 0).Select(h => h.Member)];
+        EtcdMember[] running =
+        [
+            .. facts.OwnHosts.Where(h => h.Etcd.Own.Count > 0 || (h.Member.DnsName is not null && facts.IsBootstrapped)).Select(h => h.Member),
+        ];
         IReadOnlyList<EtcdEndpointHealth> rows =
             running.Length == 0 ? [] : await etcd.CheckAsync(topology with { Members = running }, cancellationToken);
         return [.. rows, .. topology.Members.Except(running).Select(NotQueried)];

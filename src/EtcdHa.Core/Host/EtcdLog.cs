@@ -12,6 +12,8 @@ internal static partial class EtcdLog
     public static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
 
     private const int MaximumLines = 2;
+    private const string BehindLeader = "tocommit(";
+    private const string Removed = "has been permanently removed";
 
     // Reads the two newest log files, because a container that has just restarted has logged little. A file that has not changed for 10
     // minutes does not explain a current failure.
@@ -27,7 +29,7 @@ internal static partial class EtcdLog
     // Fragments of the log messages with which etcd exits when its data is lost or unusable. A restart does not fix these failures.
     // Sources: log.go (commitTo) in raft, and cluster_util.go and corrupt.go in etcdserver.
     private static readonly string[] DataLossMessages =
-        ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
+        [BehindLeader, "has already been bootstrapped", "found data inconsistency with peers", Removed];
 
     // Fragments of the messages with which etcd panics on damaged data. A full disk, missing permissions and bugs also cause panics, so
     // a panic alone does not count. Sources: etcd's server/storage and wal, and bbolt's db.go, page.go and freelist.
@@ -121,6 +123,12 @@ internal static partial class EtcdLog
 
     /// <summary>Whether messages from <see cref="LastErrors"/> say that etcd cannot open the member's data because it is damaged.</summary>
     public static bool ReportsDamage(string errors) => DamageMessages.Any(words => errors.Contains(words, StringComparison.Ordinal));
+
+    /// <summary>Whether messages from <see cref="LastErrors"/> say that another member leads the cluster, and has a longer log.</summary>
+    public static bool ReportsOtherLeader(string errors) => errors.Contains(BehindLeader, StringComparison.Ordinal);
+
+    /// <summary>Whether messages from <see cref="LastErrors"/> say that the cluster has removed the member.</summary>
+    public static bool ReportsRemoval(string errors) => errors.Contains(Removed, StringComparison.Ordinal);
 
     private static IEnumerable<LogLine> Parse(IEnumerable<string> lines) => ContainerLines.Join(lines).Select(LogLine.Parse);
 

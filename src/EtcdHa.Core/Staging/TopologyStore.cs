@@ -103,6 +103,7 @@ internal static class TopologyStore
         {
             CaKeyHost = WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
             ClusterUid = file.ClusterUid ?? topology.ClusterUid,
+            IsMemberListGuessed = topology.IsMemberListGuessed && (file.IsMemberListGuessed || !HasSameAddresses(file, topology)),
         };
 
         // An earlier command may have been unable to write the ID to the file.
@@ -165,6 +166,13 @@ internal static class TopologyStore
         return topology with { InitialClusterToken = token, ClusterId = clusterId };
     }
 
+    /// <summary>Like <see cref="WithStaged"/>, but takes nothing from a guess, which an import replaces.</summary>
+    /// <inheritdoc cref="WithStaged" path="/exception"/>
+    public static EtcdTopology WithStagedUnlessGuessed(EtcdTopology topology, string stagingPath)
+        => FindStaged(stagingPath) is { IsMemberListGuessed: true } guess && SharesAddress(guess, topology)
+            ? topology
+            : WithStaged(topology, stagingPath);
+
     /// <summary>The part of <see cref="Resolve"/> for the control plane hosts and the backup schedule.</summary>
     public static EtcdTopology WithSettings(EtcdTopology topology, string stagingPath)
     {
@@ -193,6 +201,12 @@ internal static class TopologyStore
         };
         return current == topology ? topology : current;
     }
+
+    private static bool SharesAddress(EtcdTopology one, EtcdTopology other)
+        => one.Members.IntersectBy(other.Members.Select(m => m.Address), m => m.Address).Any();
+
+    private static bool HasSameAddresses(EtcdTopology one, EtcdTopology other)
+        => one.Members.Select(m => m.Address).ToHashSet().SetEquals(other.Members.Select(m => m.Address));
 
     private static EtcdTopology? IfSameCluster(EtcdTopology? copy, EtcdTopology topology)
         => copy is not null && IsSameCluster(copy, topology) ? copy : null;
@@ -276,11 +290,10 @@ internal static class TopologyStore
     /// </summary>
     public static bool IsSameCluster(EtcdTopology copy, EtcdTopology topology)
     {
-        // Accepting a data loss changes the UID and keeps the ID. One of the files may have missed that change.
+        // A refresh with -SourceCluster changes the UID and keeps the ID. One of the files may have missed that change.
         Ownership owner = ClusterIdentity.Of(topology).Owns(ClusterIdentity.Of(copy));
         bool hasSameId = copy.ClusterId is not null && copy.ClusterId == topology.ClusterId;
         bool hasSameUid = owner == Ownership.Ours && copy.ClusterUid is not null && topology.ClusterUid is not null;
-        bool sharesAddress = copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address));
-        return hasSameId || hasSameUid || (owner != Ownership.Foreign && sharesAddress);
+        return hasSameId || hasSameUid || (owner != Ownership.Foreign && SharesAddress(copy, topology));
     }
 }

@@ -166,6 +166,11 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     public string? ClusterUid { get => ClusterId is null ? null : field; init; }
 
+    /// <summary>
+    /// Whether an import found no proof of the member list, so the cluster may have other members. A restore then needs -ConfirmMemberList.
+    /// </summary>
+    public bool IsMemberListGuessed { get; init; }
+
     /// <summary>The default SSH settings for members whose SSH target does not override them.</summary>
     public EtcdSshSettings Ssh { get; init; } = new();
 

@@ -12,10 +12,13 @@ public enum EtcdFindingId
     /// <summary>The topology or the staging folder is missing information that the hosts have, or is older than the hosts.</summary>
     LocalStateStale,
 
+    /// <summary>The import found no proof of the member list, so the cluster may have members that the topology lacks.</summary>
+    MemberListGuessed,
+
     /// <summary>The cluster has no quorum.</summary>
     QuorumLost,
 
-    /// <summary>Several hosts each serve a cluster of their own, as after a restore by hand without the cluster flags.</summary>
+    /// <summary>The hosts are split into several clusters that each have a leader, as after a restore by hand on one of them.</summary>
     SeparateClusters,
 
     /// <summary>

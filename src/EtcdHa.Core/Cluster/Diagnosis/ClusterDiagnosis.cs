@@ -23,11 +23,10 @@ internal static class ClusterDiagnosis
             return [notInstalled, .. MemberFindings.Unreachable(advice), .. NotCheckedFindings.Of(advice)];
         }
 
-        if (facts.ServesSeparateClusters)
+        if (facts.IsSplit && !UnfinishedRule.IsRestoring(facts))
         {
-            EtcdFinding separate = QuorumFindings.OfSeparateClusters(advice);
-            EtcdFinding[] found = [separate, .. UnfinishedRestore.Findings(advice)];
-            return [.. AccessFindings.OfLocks(advice, found), .. found, .. NotCheckedFindings.Of(advice)];
+            EtcdFinding[] split = [.. QuorumFindings.OfGuessedMemberList(advice), SplitFindings.OfSplit(advice)];
+            return [.. AccessFindings.OfLocks(advice, split), .. split, .. UnfinishedRestore.Findings(advice), .. NotCheckedFindings.Of(advice)];
         }
 
         if (facts.IsReverted && !UnfinishedRule.IsRestoring(facts))
@@ -42,6 +41,7 @@ internal static class ClusterDiagnosis
         EtcdFinding[] findings =
         [
             .. AccessFindings.OfAuthentication(advice),
+            .. QuorumFindings.OfGuessedMemberList(advice),
             .. QuorumFindings.OfFaultTolerance(advice),
             .. HostFindings.OfDiskSpace(advice),
             .. updatesTopology ? [] : LocalStateFindings.Of(advice),
@@ -50,6 +50,7 @@ internal static class ClusterDiagnosis
             .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpired),
             .. CertificateFindings.OfFiles(advice),
             .. DataFindings.OfDataLoss(advice),
+            .. SplitFindings.OfUnremoved(advice),
             .. DataFindings.OfConsistency(advice),
             .. QuorumFindings.OfQuorumLoss(advice),
             .. MemberFindings.Of(advice),
@@ -85,7 +86,9 @@ internal static class ClusterDiagnosis
 
     public static EtcdClusterState StateOf(ClusterFacts facts, IReadOnlyList<EtcdFinding> findings)
     {
-        if (findings.Any(f => f.Id is EtcdFindingId.QuorumLost or EtcdFindingId.SeparateClusters))
+        // If one side of a split is a majority of the members, that side is still the cluster.
+        bool hasMajority = facts.Topology.Members.Count(facts.IsHealthy) >= facts.Majority;
+        if (findings.Any(f => f.Id is EtcdFindingId.QuorumLost || (f.Id is EtcdFindingId.SeparateClusters && !hasMajority)))
         {
             return EtcdClusterState.NoQuorum;
         }

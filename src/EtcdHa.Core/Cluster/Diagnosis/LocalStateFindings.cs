@@ -13,7 +13,11 @@ internal static class LocalStateFindings
         string[] identity = IdentityDifferences(facts);
         if (identity.Length > 0)
         {
-            yield return advice.Finding(LocalStateStale, Warning, null, Evidence(identity), advice.Commands.Refresh());
+            // Only a DNS name can lead a refresh to a member's new host.
+            IEnumerable<Proposal> edits = facts.Topology.Members.Where(facts.AnswersFromOtherHost).Select(member => Proposals.Manual(
+                $"In the topology, set the address and the SSH target of {member} to the host that runs it.", member)
+                .If(EtcdActionCondition.ProblemPersists, "the refresh does not find that host"));
+            yield return advice.Finding(LocalStateStale, Warning, null, Evidence(identity), edits.Prepend(advice.Commands.Refresh()));
         }
         else if (facts is { HasLeftOldMembers: true, Migration: null } && !facts.Members.Any())
         {
@@ -28,7 +32,7 @@ internal static class LocalStateFindings
             yield return advice.Finding(
                 LocalStateStale, Warning, null, $"the hosts have the topology's member names, but run the cluster {found.Name}",
                 (advice.Commands.Refresh() with { Helps = true }).With(Proposals.SourceCluster, found.Name)
-                    .If(EtcdActionCondition.ChangedElsewhere, "this cluster was restored by hand, or its data loss was accepted"));
+                    .If(EtcdActionCondition.ChangedElsewhere, "this cluster was restored by hand"));
         }
         else if (facts.Staged.Ca is null && facts.Members.Any())
         {

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -13,7 +14,7 @@ internal static class MemberFindings
     /// <summary>Members that only need to be started come first, because a repair needs all other voters to be healthy.</summary>
     public static IEnumerable<EtcdFinding> Of(Advice advice) =>
     [
-        .. advice.Facts.Topology.Members.Select(member => OfMember(advice, member)).OfType<EtcdFinding>()
+        .. advice.Facts.Topology.Members.Except(advice.Facts.Unremoved).Select(member => OfMember(advice, member)).OfType<EtcdFinding>()
             .Concat(NotInTopology(advice))
             .OrderBy(f => f.Id switch { MemberStopped or MemberDown or MemberDataUnavailable => 0, MemberUnreachable => 1, _ => 2 }),
     ];
@@ -274,6 +275,11 @@ internal static class MemberFindings
     private static IEnumerable<Proposal> NotInCluster(Advice advice, EtcdMember member, EtcdMemberState state)
     {
         Proposal add = advice.Commands.Repair(member) with { Description = $"Add {member} to the cluster again." };
+
+        // A cluster that has started again without data lacks the other members too, so only their log proves a removal.
+        bool mayHaveOnlyCopy = advice.Facts.HostOf(member) is { Position: not null } host && !EtcdLog.ReportsRemoval(host.Log)
+            && !advice.Facts.IsSuperseded(host);
+        add = mayHaveOnlyCopy ? Proposals.DiscardingDataOf(add, member) : add;
         return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, Unwanted(advice, member)]
             : [advice.Commands.Refresh(), add.If(ChangeIsUnwanted, $"{member} should be a member")];
     }

@@ -39,6 +39,8 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
 
     private IReadOnlyList<string> Clauses { get; init; } = [];
 
+    private bool ImportsFromHost => Arguments is [("SshTarget", Placeholder), ..];
+
     public Proposal With(string name, object value) => this with { Arguments = [.. Arguments, (name, value)] };
 
     public Proposal When(bool helps) => this with { Helps = Helps && helps };
@@ -88,7 +90,8 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             return action with { Description = $"{action.Description} Then run: {CommandLine(topology, stagingPath)}" };
         }
 
-        Dictionary<string, object?> parameters = new() { ["Topology"] = topology, ["StagingPath"] = stagingPath };
+        Dictionary<string, object?> parameters = ImportsFromHost ? [] : new() { ["Topology"] = topology };
+        parameters["StagingPath"] = stagingPath;
         foreach ((string name, object value) in Arguments)
         {
             parameters[name] = value is Placeholder ? null : value;
@@ -106,6 +109,11 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             IEnumerable<string> list => $"-{argument.Name} {string.Join(", ", list.Select(CommandText.Argument))}",
             _ => $"-{argument.Name} {CommandText.Argument((string)argument.Value)}",
         }));
+        if (ImportsFromHost)
+        {
+            return CommandText.Import(topology, stagingPath, arguments["-SshTarget ".Length..]);
+        }
+
         if (Cmdlet == Proposals.ImportCmdlet)
         {
             return $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}";

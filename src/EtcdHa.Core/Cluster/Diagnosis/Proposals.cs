@@ -15,6 +15,8 @@ internal sealed class Proposals(ClusterFacts facts)
     public const string UninstallCmdlet = "Uninstall-EtcdMember";
     public const string SourceCluster = "SourceCluster";
 
+    private const string ConfirmsMemberList = "ConfirmMemberList";
+    private const string LostMember = "LostMember";
     private const string UpdateClientsCmdlet = "Update-EtcdExternalConfig";
 
     private EtcdTopology Topology => facts.Topology;
@@ -55,6 +57,22 @@ internal sealed class Proposals(ClusterFacts facts)
         };
         return !HasCa && facts.OwnHosts.Any(h => h.AppliedSettings.HasCaKey) ? refresh.With("IncludeCaKey", true) : refresh;
     }
+
+    /// <summary>Returns the command that replaces a guessed topology.</summary>
+    public Proposal ImportFromOtherNode()
+    {
+        Proposal import = new("Import the cluster from one of them, preferably a healthy one.", ImportCmdlet)
+        {
+            Arguments = [("SshTarget", new Placeholder("other node"))],
+        };
+        return import.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");
+    }
+
+    public Proposal ConfirmMemberList()
+        => Refresh().With(ConfirmsMemberList, true) with { Description = "Confirm the member list, and go on with the present data." };
+
+    public Proposal IfNoOtherMember(Proposal proposal)
+        => proposal.If(EtcdActionCondition.NoOtherMemberExists, $"the cluster has no node besides {Names(Topology.Members)}");
 
     /// <summary>Returns a command that works on all members.</summary>
     public Proposal OnCluster(string description, string cmdlet, ClusterOperation operation)
@@ -214,7 +232,7 @@ internal sealed class Proposals(ClusterFacts facts)
             },
         };
         restore = rollsBack ? restore.With("Rollback", true) : restore;
-        return WithRestoreSwitches(lost.Length == 0 ? restore : restore.With("LostMember", lost.Select(m => m.Name).ToArray()));
+        return WithRestoreSwitches(restore, lost.Select(m => m.Name));
     }
 
     /// <summary>Returns the command that restores the cluster from the data of one member.</summary>
@@ -260,7 +278,7 @@ internal sealed class Proposals(ClusterFacts facts)
                 SnapshotPath = snapshot as string,
             },
         };
-        return WithRestoreSwitches(lost.Length == 0 ? restore : restore.With("LostMember", lost));
+        return WithRestoreSwitches(restore, lost);
     }
 
     /// <summary>Returns the command that ends a break without a restore.</summary>
@@ -292,9 +310,23 @@ internal sealed class Proposals(ClusterFacts facts)
         Request = (RestoreRequest)restore.Request! with { MayKeepRevision = true },
     };
 
-    // The commands for a service have no switches, and state the consequence themselves.
-    private Proposal WithRestoreSwitches(Proposal restore) => FinishingUpgrade(
-        RestoreRule.CanBumpRevision(Topology) || Topology.ManagedBy == EtcdManager.Systemd ? restore : KeepingRevision(restore));
+    private Proposal WithRestoreSwitches(Proposal restore, IEnumerable<string> lostMembers)
+    {
+        var request = (RestoreRequest)restore.Request!;
+        string[] gone = [.. OldPeers.Of(facts, request).Where(peer => !peer.MayBeSilent).Select(peer => peer.Url.Host)];
+        string[] lost = [.. lostMembers, .. gone];
+        restore = lost.Length == 0 ? restore : restore.With(LostMember, lost);
+        restore = gone.Length == 0 ? restore
+            : restore.If(EtcdActionCondition.HostIsGone, $"no member of this cluster is left at {string.Join(", ", gone)}");
+        if (Topology.IsMemberListGuessed)
+        {
+            restore = IfNoOtherMember(restore).With(ConfirmsMemberList, true) with { Request = request with { ConfirmsMemberList = true } };
+        }
+
+        // The commands for a service have no switches, and state the consequence themselves.
+        return FinishingUpgrade(
+            RestoreRule.CanBumpRevision(Topology) || Topology.ManagedBy == EtcdManager.Systemd ? restore : KeepingRevision(restore));
+    }
 
     // Removing or restoring the last member with the old version of an unfinished upgrade needs -FinishUpgrade.
     private Proposal FinishingUpgrade(Proposal change) => !UnfinishedRule.EndsRollback(facts, change.Request!) ? change

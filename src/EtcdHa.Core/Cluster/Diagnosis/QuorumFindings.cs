@@ -47,17 +47,32 @@ internal static class QuorumFindings
                 install.If(EtcdActionCondition.NotInstalled, "the cluster has never been installed"));
     }
 
-    public static EtcdFinding OfSeparateClusters(Advice advice)
+    public static IEnumerable<EtcdFinding> OfGuessedMemberList(Advice advice)
     {
-        EtcdMember[] members = [.. advice.Facts.SeparateClusters.Select(h => h.Member)];
-        return advice.Finding(
-            SeparateClusters, Critical, null,
-            $"{Proposals.Names(members)} each run a separate cluster, as after 'etcdutl snapshot restore' without --initial-cluster. "
-                + "A write to one of them does not reach the others",
-            RestoreAdvice.Of(advice).Prepend(Proposals.Manual(
-                "If these clusters have accepted writes that you need, first save each one with "
-                    + $"'{ShellSteps.Etcdctl(advice.Facts.Topology)} snapshot save'.",
-                members)));
+        ClusterFacts facts = advice.Facts;
+        if (!facts.Topology.IsMemberListGuessed)
+        {
+            yield break;
+        }
+
+        string names = Proposals.Names(facts.Topology.Members);
+        bool isEmpty = facts.HasQuorum && facts.Served.Count > 0 && facts.Served.Values.All(data => data.Revision <= KnownRevision.Empty);
+        string state = facts switch
+        {
+            { IsSplit: true } => "",
+            { HasQuorum: false } => " No member in the topology has a quorum, but the others may have one.",
+            _ => isEmpty ? " The cluster in the topology runs, but has no data." : "",
+        };
+        IEnumerable<Proposal> alone = facts switch
+        {
+            { IsSplit: true } => [],
+            { HasQuorum: false } => UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice),
+            _ => isEmpty ? [.. RestoreAdvice.Of(advice), advice.Commands.ConfirmMemberList()] : [advice.Commands.ConfirmMemberList()],
+        };
+        yield return advice.Finding(
+            MemberListGuessed, facts.HasQuorum && !isEmpty ? Warning : Critical, null,
+            $"the member list is a guess, so the cluster may have other members besides {names}.{state}",
+            alone.Select(advice.Commands.IfNoOtherMember).Prepend(advice.Commands.ImportFromOtherNode()));
     }
 
     public static IEnumerable<EtcdFinding> OfFaultTolerance(Advice advice)
@@ -89,7 +104,7 @@ internal static class QuorumFindings
     public static IEnumerable<EtcdFinding> OfQuorumLoss(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        if (facts.HasQuorum)
+        if (facts.HasQuorum || facts.Topology.IsMemberListGuessed)
         {
             yield break;
         }
@@ -114,7 +129,8 @@ internal static class QuorumFindings
 
     private static bool MayBeInstalled(ClusterFacts facts, InspectedHost[] running)
     {
-        if (facts.IsBootstrapped || facts.RespondingClusterId is not null || facts.StagingError is not null)
+        bool isImported = facts.Topology is { IsMemberListGuessed: true, ManagedBy: not EtcdManager.EtcdHa };
+        if (facts.IsBootstrapped || isImported || facts.RespondingClusterId is not null || facts.StagingError is not null)
         {
             return true;
         }

@@ -16,7 +16,6 @@ internal static class RestoreAdvice
     public static IEnumerable<Proposal> Of(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        EtcdMember[] unreachable = [.. facts.Unreachable];
         bool isLastResort = RestoreRule.HasIntactMajority(facts);
         IEnumerable<Proposal> proposals = Prerequisite(advice) is { } first
             ? [first, .. OfLastHost(advice), .. OfLastSurvivor(advice)]
@@ -27,9 +26,16 @@ internal static class RestoreAdvice
             proposals = proposals.OrderBy(p => p.Request is null);
         }
 
-        return unreachable.Length == 0 ? proposals : proposals.Select(p => p.If(
+        return proposals.Select(proposal => IfHostsAreGone(facts, proposal));
+    }
+
+    /// <summary>Adds the condition for the hosts that a restore would leave out because they do not answer.</summary>
+    public static Proposal IfHostsAreGone(ClusterFacts facts, Proposal proposal)
+    {
+        EtcdMember[] unreachable = [.. facts.Unreachable];
+        return unreachable.Length == 0 ? proposal : proposal.If(
             EtcdActionCondition.HostIsGone,
-            $"{Proposals.HostsOf(unreachable)} {(unreachable.Length == 1 ? "is" : "are")} gone permanently"));
+            $"{Proposals.HostsOf(unreachable)} {(unreachable.Length == 1 ? "is" : "are")} gone permanently");
     }
 
     /// <summary>Returns the hosts whose data can be the source of a restore.</summary>
@@ -206,7 +212,7 @@ internal static class RestoreAdvice
     // The histories of a running cluster and the source have diverged, so even a source with a higher revision lacks some writes.
     private static Proposal Losing(ClusterFacts facts, Proposal restore, string writes)
     {
-        if (facts.ServesSeparateClusters)
+        if (facts.IsSplit)
         {
             return restore.Discarding(
                 $"{writes}, and the data of all sides, which is renamed", EtcdActionCondition.DataIsUnwanted, "no side has the correct data");
@@ -231,9 +237,10 @@ internal static class RestoreAdvice
         IEnumerable<Source> sources =
         [
             .. from host in Survivors(facts)
-               where !facts.ServesSeparateClusters && !IsDoubtful(facts, host)
+               where !facts.IsSplit && !IsDoubtful(facts, host)
                let copy = facts.RevisionOf(host)!
                where loss is null || copy.HasUidKey == true || copy.Revision > loss.Revision
+               where copy.Revision > KnownRevision.Empty || !facts.Topology.IsMemberListGuessed
                select new Source(advice.Commands.RestoreFrom(host.Member), copy, Position(host).Index),
             .. from key in facts.UidKeys
                where loss is not null && history.HasKey(key.Value) && facts.UidKeys.Values.Any(other => !history.HasKey(other))

@@ -8,9 +8,9 @@ internal static class Runbooks
     public static string For(EtcdFindingId id, EtcdTopology topology) => "about_EtcdHa_" + id switch
     {
         QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or ClusterDataLost or MemberUnreachable or MemberDataLost
-            when topology.ManagedBy == EtcdManager.Kubeadm => "RescueStackedCluster",
+            or MemberListGuessed when topology.ManagedBy == EtcdManager.Kubeadm => "RescueStackedCluster",
         NotInstalled or NeverStarted or BootstrapEnabled => "Install",
-        LocalStateStale => "TakeOverCluster",
+        LocalStateStale or MemberListGuessed => "TakeOverCluster",
         QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
         ClusterDataLost => "DataLoss",
         UpgradeUnfinished => "UpgradeRollback",

@@ -63,16 +63,13 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     public async Task<ClusterView> ViewOfAsync(
         IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
     {
-        // If the cluster IDs differ, prefer the topology's, and then the most common one among the members that have a quorum.
-        string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId)
-            .MaxBy(g => (g.Key == topology.ClusterId, g.Count()))?.Key;
-        EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true && r.ClusterId == clusterId).MaxBy(r => r.IsLeader == true);
-        IReadOnlyList<EtcdClusterMember>? list =
-            endpoint is null ? null : await health.MembersAsync(topology, endpoint.Member!, cancellationToken);
-        list = list is { Count: > 0 and <= MaxMembers } ? list : null;
+        ClusterSide[] sides = await SidesAsync(rows, seen, cancellationToken);
+        string? clusterId = sides.FirstOrDefault()?.ClusterId;
+        IReadOnlyList<EtcdClusterMember>? list = sides.FirstOrDefault()?.List;
+        EtcdEndpointHealth[] own = [.. rows.Select(row => sides.Skip(1).Any(side => side.Rows.Contains(row)) ? OfOtherSide(row) : row)];
         EtcdQuorumMember[] members = list is null
-            ? [.. topology.Members.Select(m => WithoutList(m, rows.First(r => r.Member == m), seen, clusterId))]
-            : await Task.WhenAll(list.Select(entry => OfListAsync(entry, rows, seen, clusterId, cancellationToken)));
+            ? [.. topology.Members.Select(m => WithoutList(m, own.First(r => r.Member == m), seen, clusterId))]
+            : await Task.WhenAll(list.Select(entry => OfListAsync(entry, own, seen, clusterId, cancellationToken)));
         EtcdMember[] order = [.. topology.Members];
         // If two entries match the same topology member, the healthy one comes first, because later code uses the first match.
         members =
@@ -95,10 +92,48 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
             },
             Hosts = seen,
             Answers = rows,
+            Sides = sides,
             Leader = leaders is [({ } id, { } term)] ? (id, term) : null,
             IsCorrupt = serving.Any(r => r.Alarms.Contains("CORRUPT")),
         };
     }
+
+    // Returns the topology's cluster first, and then the largest.
+    private async Task<ClusterSide[]> SidesAsync(
+        IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
+    {
+        // After a restore by hand without the cluster flags, each host runs a member with the same ID.
+        bool RunsOnOwnHost(EtcdEndpointHealth row) => seen.GetValueOrDefault(row.Member!.Name)?.DataIds is { } ids
+            && EtcdIds.Hex(ids.MemberId) == row.MemberId;
+        bool HasTwin(EtcdEndpointHealth row) => RunsOnOwnHost(row)
+            && rows.Any(other => other.Member != row.Member && other.MemberId == row.MemberId && RunsOnOwnHost(other));
+
+        ClusterSide[] groups = await Task.WhenAll(rows.Where(row => row.HasQuorum == true)
+            .GroupBy(row => (row.ClusterId, row.LeaderId, HasTwin(row) ? row.Member : null))
+            .Select(async group =>
+            {
+                EtcdMember endpoint = group.MaxBy(row => row.IsLeader == true)!.Member!;
+                IReadOnlyList<EtcdClusterMember>? list = await health.MembersAsync(topology, endpoint, cancellationToken);
+                return new ClusterSide([.. group], list is { Count: > 0 and <= MaxMembers } ? list : null);
+            }));
+        List<ClusterSide> sides = [];
+        foreach (ClusterSide group in groups.OrderByDescending(group => group.Rows.Any(row => row.IsLeader == true)))
+        {
+            if (sides.FindIndex(group.IsOneWith) is var same and >= 0)
+            {
+                sides[same] = new([.. sides[same].Rows, .. group.Rows], sides[same].List ?? group.List);
+            }
+            else
+            {
+                sides.Add(group);
+            }
+        }
+
+        return [.. sides.OrderByDescending(side => (side.ClusterId == topology.ClusterId, side.Rows.Count, side.List?.Count))];
+    }
+
+    private static EtcdEndpointHealth OfOtherSide(EtcdEndpointHealth row)
+        => row with { Healthy = false, HasQuorum = false, Error = "the member runs a separate cluster" };
 
     private static List<string> Problems(IReadOnlyList<EtcdQuorumMember> members, bool isListKnown, (string?, ulong?)[] leaders)
     {

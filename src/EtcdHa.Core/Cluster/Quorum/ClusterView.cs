@@ -18,6 +18,9 @@ internal sealed record ClusterView
     /// <summary>The result of the health check at each topology member's client URL, whichever member answered there.</summary>
     public IReadOnlyList<EtcdEndpointHealth> Answers { get; init; } = [];
 
+    /// <summary>The groups of members that have a leader. <see cref="Quorum"/> describes the first one.</summary>
+    public IReadOnlyList<ClusterSide> Sides { get; init; } = [];
+
     /// <summary>etcd's member list; null if no member returned it.</summary>
     public IReadOnlyList<EtcdClusterMember>? MemberList => Quorum.IsMemberListKnown ? [.. Quorum.Members.Select(EntryOf)] : null;
 

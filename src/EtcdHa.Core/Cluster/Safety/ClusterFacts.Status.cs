@@ -75,9 +75,38 @@ internal sealed partial record ClusterFacts
 
     public bool AreHostsSkipped => !Parts.HasFlag(FactParts.Hosts);
 
-    /// <summary>Whether the topology's cluster has no quorum, and its hosts serve separate clusters instead.</summary>
-    public bool ServesSeparateClusters
-        => RespondingClusterId is not null && RespondingClusterId != ClusterId && SeparateClusters.Count > 0;
+    /// <summary>
+    /// The groups of the cluster's hosts that each have a leader, with the topology's cluster first. The hosts' data shows the groups that
+    /// do not answer.
+    /// </summary>
+    public IReadOnlyList<IReadOnlyList<EtcdMember>> Sides
+    {
+        get
+        {
+            IReadOnlyList<EtcdMember>[] answering = [.. View.Sides.Select(side => side.Members).Where(side => !side.All(IsForeign))];
+            bool isOtherResponding = RespondingClusterId is not null && RespondingClusterId != ClusterId;
+            return isOtherResponding && SeparateClusters.Count > answering.Length
+                ? [.. SeparateClusters.Select(host => new[] { host.Member })]
+                : answering;
+        }
+    }
+
+    /// <summary>Whether several groups of the cluster's hosts accept writes that the others do not get.</summary>
+    public bool IsSplit => Sides.Count > 1;
+
+    /// <summary>
+    /// The members that still answer, without a leader, although the cluster with the quorum does not list them. A removed member would
+    /// have exited, so the quorum has other data: it has started again without data, or was restored by hand.
+    /// </summary>
+    public IEnumerable<EtcdMember> Unremoved =>
+        from row in View.Answers
+        where HasQuorum && row is { MemberId: not null, HasQuorum: false } && View.Find(row.Member!) is null
+        let host = HostOf(row.Member!)
+        where host is not null && HasOwnData(host) && !IsSuperseded(host)
+        select host.Member;
+
+    /// <summary>Whether running members contradict the member list, so that it cannot show the topology to be outdated.</summary>
+    public bool IsMemberListDisputed => IsSplit || Unremoved.Any();
 
     /// <summary>The break in the running cluster's history; null if there is none.</summary>
     public TimelineBreak? Break => HasQuorum && !UidKeys.Keys.All(IsForeign) ? History.BreakOf(Quorum.ClusterId, UidKeys) : null;
@@ -86,7 +115,7 @@ internal sealed partial record ClusterFacts
     public bool IsReverted => IsOtherCluster && RunningClusterId is { } running && ClusterId is { } id && Timelines.IsBefore(running, id);
 
     /// <summary>Whether a restore must stop members that serve clients.</summary>
-    public bool NeedsRollback => ServesSeparateClusters || Break is not null;
+    public bool NeedsRollback => IsSplit || Break is not null || (Topology.IsMemberListGuessed && HasQuorum);
 
     public EtcdQuorum Quorum => View.Quorum;
 
@@ -155,6 +184,26 @@ internal sealed partial record ClusterFacts
     public KnownRevision? RevisionOf(InspectedHost host) => host.Position is { } position && !IsHealthy(host.Member)
         ? new(position.Revision, $"the data of {host.Member}", TimelineOf(host)) { HasUidKey = host.HasUidKey, IsFromCluster = true }
         : null;
+
+    /// <summary>Checks whether a host's data is from before a restore that the cluster has recorded.</summary>
+    public bool IsSuperseded(InspectedHost host) => host.ClusterId is { } id && IsRestoredSince(id);
+
+    /// <summary>Checks whether a restore by EtcdHa has replaced a cluster ID. A restore by hand records no source revision.</summary>
+    public bool IsRestoredSince(string clusterId) => clusterId != ClusterId && Timelines.Current is { } current
+        && current.Lineage.Any(timeline => timeline.ClusterId == clusterId)
+        && current.Lineage.TakeWhile(timeline => timeline.ClusterId != clusterId).Any(timeline => timeline is
+        {
+            Origin: TimelineOrigin.Restore or TimelineOrigin.Fork, Revision: > 0,
+        });
+
+    /// <summary>Checks whether etcd answers as a member, although the member's host in the topology neither runs it nor has its data.</summary>
+    public bool AnswersFromOtherHost(EtcdMember member)
+    {
+        // The inspection can miss a service that runs under another user and has another data directory.
+        bool isInspectionComplete = Topology.ManagedBy != EtcdManager.Systemd || member.DnsName is not null;
+        return isInspectionComplete && IsHealthy(member) && HostOf(member) is { Etcd.Own.Count: 0 } host
+            && (host.MemberId is null ? !host.IsInstalled : host.MemberId != View.Find(member)!.Id);
+    }
 
     /// <summary>Checks whether a member is down and has data that the running members have lost. Its start would mix both.</summary>
     public bool HoldsLostData(EtcdMember member)

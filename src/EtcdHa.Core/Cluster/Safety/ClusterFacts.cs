@@ -40,8 +40,8 @@ internal sealed partial record ClusterFacts(
     public bool IsMemberListOutdated => Cached.IsMemberListOutdated ??= MemberList is not null && RecordedHistory.IsMemberListOutdated(
         RunningClusterId, UidKeys, MemberList.Count, known: Topology.Members.Count(member => EntryAt(member) is not null));
 
-    /// <summary>The member list with which the topology can be compared; null if the list is unknown or outdated.</summary>
-    public IReadOnlyList<EtcdClusterMember>? CurrentMemberList => IsMemberListOutdated ? null : MemberList;
+    /// <summary>The member list with which the topology can be compared; null if it is unknown, outdated or disputed.</summary>
+    public IReadOnlyList<EtcdClusterMember>? CurrentMemberList => IsMemberListOutdated || IsMemberListDisputed ? null : MemberList;
 
     /// <summary>Whether the cluster has had a quorum in the past, according to the etcd database of at least one member.</summary>
     public bool HasCommittedData { get; init; }
@@ -121,7 +121,8 @@ internal sealed partial record ClusterFacts(
 
     /// <summary>Returns the member list entry that has a member's peer URL; null if there is none.</summary>
     public EtcdClusterMember? EntryAt(EtcdMember member)
-        => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)));
+        => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)))
+            ?? (MemberList is [{ HasDefaultUrl: true } alone] && alone.Name == member.Name ? alone : null);
 
     public Ownership OwnerOf(InspectedHost host)
     {

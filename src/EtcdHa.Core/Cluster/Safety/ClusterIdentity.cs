@@ -130,7 +130,7 @@ internal sealed record ClusterIdentity(string? Uid)
         return HasSameIdAndCa(found) || UniqueValues.Any(found.UniqueValues.Contains) ? Ownership.Ours : Ownership.Unknown;
     }
 
-    /// <summary>Checks for a common cluster ID and CA. A cluster keeps both when an accepted data loss changes its UID.</summary>
+    /// <summary>Checks for a common cluster ID and CA.</summary>
     public bool HasSameIdAndCa(ClusterIdentity found)
     {
         if (ClusterIds.Any(found.ClusterIds.Contains) && Cas.Any(found.Cas.Contains))

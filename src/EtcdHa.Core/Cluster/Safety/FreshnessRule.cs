@@ -23,7 +23,7 @@ internal static class FreshnessRule
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
         string[] moved = facts.WithoutData.Count() >= facts.Majority ? [.. MemberDifferences(facts)] : [];
-        string[] newer = [.. moved, .. Unlisted(facts)];
+        string[] newer = [.. moved, .. Unlisted(facts), .. OnOtherHosts(facts)];
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop or Migrate) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
@@ -50,7 +50,7 @@ internal static class FreshnessRule
     /// <summary>Returns the differences that keep the workstation from recognizing or reaching the cluster's members.</summary>
     public static IEnumerable<string> IdentityDifferences(ClusterFacts facts) => NewerClusterId(facts) is { } newer ? [newer] :
     [
-        .. Unlisted(facts), .. Ca(facts, Install),
+        .. Unlisted(facts), .. OnOtherHosts(facts), .. Ca(facts, Install),
         .. facts.Topology.Members.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
     ];
 
@@ -78,13 +78,16 @@ internal static class FreshnessRule
         bool isCurrent = facts.RunningClusterId is { } running
             ? running == newer.Key
             : newer.Count() >= facts.Majority || !facts.Members.Any();
-        return isCurrent && !UnfinishedRule.IsRestoring(facts) && facts.SeparateClusters.Count == 0
+        return isCurrent && !UnfinishedRule.IsRestoring(facts) && facts.SeparateClusters.Count == 0 && !facts.IsSplit
             ? $"the hosts have cluster ID {newer.Key}, and the topology has {facts.ClusterId ?? "a different ID"}"
             : null;
     }
 
     private static IEnumerable<string> Unlisted(ClusterFacts facts)
         => facts.UnlistedMembers.Select(member => $"cluster member {member} is not in the topology");
+
+    private static IEnumerable<string> OnOtherHosts(ClusterFacts facts) => facts.Topology.Members.Where(facts.AnswersFromOtherHost)
+        .Select(member => $"{member} answers at {member.ClientUrl(facts.Topology)}, but does not run on the host {member.Address}");
 
     private static IEnumerable<string> Ca(ClusterFacts facts, ClusterOperation operation)
     {

@@ -102,6 +102,9 @@ internal sealed partial record InspectedHost(
     /// <summary>The bytes that count toward the quota. Read only for an unhealthy member or a survivor; null if unknown.</summary>
     public long? UsedBytes { get; init; }
 
+    /// <summary>The member list in the database. Read only for an unhealthy member; null if it is unreadable.</summary>
+    public StoredMembers? StoredMembers { get; init; }
+
     /// <summary>Whether the database has the cluster's UID key. Read only for an unhealthy member; null if unknown.</summary>
     public bool? HasUidKey { get; init; }
 

@@ -28,8 +28,11 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     /// <summary>The name of the member whose data is restored; null for a snapshot.</summary>
     public string? Survivor { get; init; }
 
-    /// <summary>The names of members whose hosts are permanently lost.</summary>
+    /// <summary>The names of members whose hosts are permanently lost, and the addresses of such peers outside the topology.</summary>
     public IReadOnlyCollection<string> LostMembers { get; init; } = [];
+
+    /// <summary>Whether the operator states that a cluster with a guessed member list has no other members.</summary>
+    public bool ConfirmsMemberList { get; init; }
 
     /// <summary>Whether the restore accepts a snapshot file that has no checksum.</summary>
     public bool SkipsHashCheck { get; init; }
@@ -75,6 +78,16 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
         EtcdMember[] restored = RestoredMembers(facts.Topology);
+        if (facts.Topology.IsMemberListGuessed && !ConfirmsMemberList)
+        {
+            return new EtcdClusterException(
+                EtcdError.RestoreMemberListGuessed, facts.Topology, string.Join(", ", facts.Topology.Members),
+                CommandText.Import(facts.Topology, facts.Staged.Path, "<other node>"))
+            {
+                Subject = facts.Topology,
+            };
+        }
+
         return facts.HostRefusal(restored, NextStartRule.WithNewManifest)
             ?? NodeRefusal(facts, restored.Where(IsTarget))
             ?? DataRefusal(facts);

@@ -17,6 +17,7 @@ internal static class SafetyRules
         => ManagerRule.Refusal(facts, request)
             ?? UnfinishedRule.OfMigration(facts, request)
             ?? UnfinishedRule.OfRestore(facts, request)
+            ?? OfSplit(facts, request)
             ?? FreshnessRule.OfClusterId(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)
             ?? OfNextStart(facts, request)
@@ -34,10 +35,19 @@ internal static class SafetyRules
     public static EtcdHaException? OfOtherTool(ClusterFacts facts, ChangeRequest request)
         => UnfinishedRule.OfMigration(facts, request)
             ?? UnfinishedRule.OfRestore(facts, request)
+            ?? OfSplit(facts, request)
             ?? FreshnessRule.OfClusterId(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)
             ?? BootstrapRule.OfQuorum(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
+
+    // Any other change would apply to one side only, or write its member list to all hosts.
+    private static EtcdClusterException? OfSplit(ClusterFacts facts, ChangeRequest request)
+        => facts.IsMemberListDisputed && request.Operation is not (ClusterOperation.Restore or ClusterOperation.RepairMember
+            or ClusterOperation.RemoveMember or ClusterOperation.Stop or ClusterOperation.UninstallCluster or ClusterOperation.Auxiliary
+            or ClusterOperation.ConfigureKubelet or ClusterOperation.Migrate)
+            ? new(EtcdError.ClusterSplit, facts.Topology, CommandText.For(facts.Topology, "Get-EtcdCluster")) { Subject = facts.Topology }
+            : null;
 
     // The quorum guard repeats this check before it stops or starts a member. Checking here lets the command fail before any change.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)

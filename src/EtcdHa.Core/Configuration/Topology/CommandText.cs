@@ -28,6 +28,16 @@ internal static partial class CommandText
         => $"$topology = {(topology.Path is { } path ? $"Import-EtcdTopology {Quote(path)}" : "$topology")} | "
             + $"Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}";
 
+    /// <summary>Returns the command line that replaces a topology with an import from another host.</summary>
+    /// <param name="host">The host, already quoted.</param>
+    public static string Import(EtcdTopology topology, string stagingPath, string host)
+    {
+        string import = $"Import-EtcdCluster {host}{(topology.Name is { } name ? $" -Name {Argument(name)}" : "")} "
+            + $"-StagingPath {Quote(stagingPath)}";
+        bool hasOwnFile = topology.Path is not null && Path.GetDirectoryName(topology.Path) != stagingPath;
+        return hasOwnFile ? $"{import} | Export-EtcdTopology {Quote(topology.Path!)} -Force" : $"$topology = {import}";
+    }
+
     /// <summary>Returns -StagingPath with a leading space; empty for the default staging folder.</summary>
     public static string StagingArgument(EtcdTopology topology, string stagingPath)
     {

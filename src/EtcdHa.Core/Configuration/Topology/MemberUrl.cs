@@ -12,7 +12,10 @@ internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
     public bool IsWildcard => Host is "0.0.0.0" or "::";
 
     /// <summary>Whether the URL works only on the machine that listens on it.</summary>
-    public bool IsLocal => IsWildcard || Host is "127.0.0.1" or "::1" or "localhost";
+    public bool IsLocal => IsLocalHost(Host);
+
+    /// <summary>Checks whether a name or an address means a different machine on each host.</summary>
+    public static bool IsLocalHost(string host) => host is "0.0.0.0" or "::" or "127.0.0.1" or "::1" or "localhost";
 
     /// <summary>Parses a single URL with a host and a port. Returns null for any other text.</summary>
     public static MemberUrl? Parse(string text)

@@ -18,6 +18,7 @@ internal static class TopologyChanges
             ControlPlane = isRemoved ? file.WithoutStackedNode(changed).ControlPlane : file.ControlPlane,
             ClusterId = desired.ClusterId ?? file.ClusterId,
             ClusterUid = desired.ClusterUid ?? file.ClusterUid,
+            IsMemberListGuessed = file.IsMemberListGuessed && desired.IsMemberListGuessed,
             CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
 
             // A generated token is stored in the staging folder, not in the user's file.
@@ -56,6 +57,7 @@ internal static class TopologyChanges
     {
         ClusterId = refreshed.ClusterId,
         ClusterUid = refreshed.ClusterUid,
+        IsMemberListGuessed = refreshed.IsMemberListGuessed,
         CaKeyHost = refreshed.CaKeyHost,
         ControlPlane = file.ManagedBy == EtcdManager.Kubeadm ? refreshed.ControlPlane : file.ControlPlane,
         BackupSchedule = refreshed.BackupSchedule,

@@ -8,7 +8,7 @@ internal static class TopologyFileFields
         "apiVersion", "kind", "name", "kubernetesVersion", "kubeadmApiVersion", "imageRepository", "imageTag", "dataDir", "certificatesDir",
         "image", "omitArgs", "patches", "cisHardening", "managedBy", "unmanaged",
         "clientPort", "peerPort", "metricsPort", "encryptionAlgorithm", "certificateValidityPeriod", "caCertificateValidityPeriod",
-        "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "clusterUid",
+        "healthCheckTimeout", "initialClusterToken", "initialClusterTokenGenerated", "clusterId", "clusterUid", "memberListGuessed",
         "serverCertSANs", "peerCertSANs", "caKeyHost", "kubelet", "throughSsh",
         "extraArgs", "extraEnvs", "ssh",
         "controlPlane", "controlPlaneCertificatesDir", "backupSchedule", "members",

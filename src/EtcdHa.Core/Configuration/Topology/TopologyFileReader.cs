@@ -38,6 +38,7 @@ internal static class TopologyFileReader
             IsTokenGenerated = token is null || (token != TopologyFile.NoToken && map.Boolean("initialClusterTokenGenerated") == true),
             ClusterId = map.Text("clusterId"),
             ClusterUid = map.Text("clusterUid"),
+            IsMemberListGuessed = map.Boolean("memberListGuessed") ?? false,
             ServerCertSans = map.Texts("serverCertSANs") ?? [],
             PeerCertSans = map.Texts("peerCertSANs") ?? [],
             ExtraArgs = [.. Arguments(map)],

@@ -41,6 +41,7 @@ internal sealed class TopologyFileWriter
         _yaml.Flag(0, "initialClusterTokenGenerated", topology is { InitialClusterToken: not null, IsTokenGenerated: true } ? true : null);
         _yaml.Text(0, "clusterId", topology.ClusterId);
         _yaml.Text(0, "clusterUid", topology.ClusterUid);
+        _yaml.Flag(0, "memberListGuessed", topology.IsMemberListGuessed ? true : null);
         _yaml.Text(0, "caKeyHost", topology.CaKeyHost);
         _yaml.Flag(0, "throughSsh", topology.ThroughSsh ? true : null);
         _yaml.Flag(0, "cisHardening", topology.CisHardening ? true : null);

@@ -72,16 +72,16 @@ internal sealed class SnapshotContent
 
     /// <summary>Reads only the member list.</summary>
     /// <exception cref="SnapshotDamageException">One of its pages is damaged.</exception>
-    public static IReadOnlyList<EtcdSnapshotMember> ReadMembers(Stream file, CancellationToken cancellationToken)
+    public static StoredMembers ReadMembers(Stream file, CancellationToken cancellationToken)
     {
         var database = new BoltDatabase(file, cancellationToken);
         var content = new SnapshotContent(new() { Path = "", Length = file.Length, Sha256 = "" });
-        foreach (BoltDatabase.Bucket bucket in BucketsOf(database).Where(b => b.Name == "members"))
+        foreach (BoltDatabase.Bucket bucket in BucketsOf(database).Where(b => b.Name is "members" or "members_removed"))
         {
             database.Read(bucket, (key, value) => content.Add(bucket.Name, key, value));
         }
 
-        return content._members;
+        return new(content._members, content._removed);
     }
 
     private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)

@@ -146,9 +146,4 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
 
     protected static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
-
-    protected static IReadOnlyList<EtcdClusterMember> EntriesOf(string initialCluster)
-        => [.. initialCluster.Split(',').Select(e => e.Split('=', 2)).Where(e => e.Length == 2).Select(e => Entry(e[0], e[1]))];
-
-    protected static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
 }

@@ -6,6 +6,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
 
@@ -14,9 +15,13 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     context, new(context, etcd, (session, via, token) => ObservedHost.InspectAsync(session, context.Topology, via, token)))
 {
     private SurveyedCluster[] _clusters = [];
+    private bool _isListFromEtcd;
 
     /// <summary>The UID or ID of the cluster to follow, if EtcdHa cannot confirm that it is the topology's.</summary>
     public string? SourceCluster { get; init; }
+
+    /// <summary>Whether the operator states that the cluster has no members besides those that the refresh finds.</summary>
+    public bool ConfirmsMemberList { get; init; }
 
     public override async Task<ImportedCluster?> ObserveAsync(CancellationToken cancellationToken)
     {
@@ -38,8 +43,14 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         SurveyedCluster cluster = (_clusters.Length > 0
             ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
             : ClusterRecognition.WithoutData(stale, known, Survey.Hosts)) ?? throw NotFound();
-        IReadOnlyList<EtcdClusterMember> entries = await AgreedMembersAsync(cluster, cancellationToken);
-        FoundMember[] members = await FindHostsAsync(entries, entry => HostByIdentity(entry, cluster.Id), cancellationToken);
+        IReadOnlyList<EtcdClusterMember> agreed = await AgreedMembersAsync(cluster, cancellationToken);
+        FoundMember[] listed = await FindHostsAsync(agreed, entry => HostByIdentity(entry, cluster.Id), cancellationToken);
+        FoundMember[] members =
+        [
+            .. await Task.WhenAll(listed.Select(member => FollowNameAsync(member, cluster.Id, cancellationToken))),
+            .. await RunningOutsideAsync(listed, known, cancellationToken),
+        ];
+        EtcdClusterMember[] entries = [.. members.Select(m => m.Entry)];
 
         EtcdMember[] current = [.. members.Select(m => Member(m, entries))];
         ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>().OrderBy(h => h.ClusterId is null)];
@@ -51,6 +62,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         {
             ClusterId = cluster.Id,
             ClusterUid = known.Uid,
+            IsMemberListGuessed = Given.IsMemberListGuessed && !ConfirmsMemberList && !(_isListFromEtcd && agreed.Count > 1),
             CaKeyHost = hasLostCaKey ? CaKeyHostOf(members, preferred: null) : holder,
             BackupSchedule = BackupScheduleRules.Safest(own.Select(h => h.AppliedSettings.Schedule)) ?? Given.BackupSchedule,
             InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
@@ -78,6 +90,48 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
     protected override EtcdMember GuessHost(EtcdClusterMember entry)
         => Given.Members.FirstOrDefault(m => IsAt(m, entry)) ?? LikeListedMember(entry, keepsHostKeyPolicy: true);
+
+    // A removed member exits as soon as it hears of its removal. One that still answers is another side of a split, or has the data
+    // from before a restore by hand, and the status must be able to see it.
+    private async Task<FoundMember[]> RunningOutsideAsync(FoundMember[] listed, ClusterIdentity known, CancellationToken cancellationToken)
+    {
+        ObservedHost[] outside =
+        [
+            .. Survey.Hosts.Where(host => host is { PeerUrl: not null } && host.Name == host.Via.Name && Given.Members.Contains(host.Via)
+                && known.Owns(host.Identity) != Ownership.Foreign && listed.Any(m => host.Trusts(m.Host?.Ca))
+                && listed.All(m => m.Host != host && m.Entry.Name != host.Name && !IsAt(host.Via, m.Entry))),
+        ];
+        IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =
+            await Survey.QueryRunningAsync(outside, Survey.ListAsync, cancellationToken);
+        FoundMember[] running =
+            [.. outside.Where(h => answers.ContainsKey(h.Via)).Select(h => new FoundMember(EtcdClusterMember.At(h.Name!, h.PeerUrl!), h.Via, h))];
+        Warnings.AddRange(running.Select(m => $"{m.Via} is not in the cluster's member list, but its etcd still runs, so the topology "
+            + "keeps it. Run Get-EtcdCluster for the next steps."));
+        return running;
+    }
+
+    // A member with a DNS name keeps its peer URL when it gets a new host. The name may resolve only in the hosts' network.
+    private async Task<FoundMember> FollowNameAsync(FoundMember member, string clusterId, CancellationToken cancellationToken)
+    {
+        MemberUrl url = UrlOf(member.Entry);
+        bool hasOwnHost = member.Host is { } host && (host.IsEtcdRunning || host.MemberId == member.Entry.Id);
+        if (url.IsAddress || hasOwnHost || HostsOfCluster(clusterId) is not [var witness, ..])
+        {
+            return member;
+        }
+
+        var query = new HostQuery<string?>(
+            $"getent ahosts {PosixShell.Quote(url.Host)} | sed -n '1s/^\\([^ ]*\\).*/address|\\1/p'", answer => answer.Value("address"));
+        HostSession session = await Context.Hosts.OpenAsync(witness.Via, cancellationToken);
+        if (await session.QueryAsync(query, cancellationToken) is not { } address || !(url with { Host = address }).IsAddress)
+        {
+            return member;
+        }
+
+        EtcdMember moved = LikeListedMember(EtcdClusterMember.At(member.Entry.Name, (url with { Host = address }).ToString()), keepsHostKeyPolicy: true);
+        await Survey.InspectAsync([moved], cancellationToken);
+        return Survey.HostAt(address) is { } found && found.MemberId == member.Entry.Id ? new(member.Entry, found.Via, found) : member;
+    }
 
     // If the hosts have gone back to a time before the topology's restore, the status must still be able to report that.
     private ClusterRecord? LaterTimeline(EtcdTopology stale, EtcdTopology refreshed, ObservedHost[] hosts)
@@ -152,10 +206,16 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             await Survey.QueryRunningAsync(hosts, Survey.ListAsync, cancellationToken);
         IReadOnlyList<EtcdClusterMember>? listed = answers.Values
             .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
-            .MaxBy(g => g.Count())?.First();
+            .MaxBy(g => (g.Count(), g.First().Count))?.First();
         if (listed is null)
         {
             Warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
+            return configured;
+        }
+
+        // A member that was restored without the cluster flags does not know its own peer URL.
+        if (listed is [{ HasDefaultUrl: true }])
+        {
             return configured;
         }
 
@@ -167,6 +227,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             Warnings.Add("The cluster has lost data, so the member list was read from files on the hosts. Run Get-EtcdCluster.");
             return configured;
         }
+
+        _isListFromEtcd = true;
 
         // A member that has never started has no name in etcd's member list, but the topology may have one for its address.
         EtcdClusterMember[] named = Named(
@@ -181,12 +243,12 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         string stale = Given.InitialCluster();
         string cluster = MostCommon(witnesses.Select(h => h.Config?.ExtraArgs.LastOrDefault(a => a.Name == "initial-cluster")?.Value)
             .OrderBy(text => text == stale)) ?? stale;
-        List<EtcdClusterMember> entries = [.. EntriesOf(cluster)];
+        List<EtcdClusterMember> entries = [.. EtcdClusterMember.ListOf(cluster)];
         foreach (ObservedHost host in witnesses.Where(h => h is { Name: not null, PeerUrl: not null }))
         {
             int index = entries.FindIndex(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
             entries.RemoveAll(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
-            entries.Insert(index < 0 ? entries.Count : index, Entry(host.Name!, host.PeerUrl!));
+            entries.Insert(index < 0 ? entries.Count : index, EtcdClusterMember.At(host.Name!, host.PeerUrl!));
         }
 
         return entries;
@@ -245,7 +307,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         MemberUrl url = UrlOf(entry);
         EtcdMember? old = Given.Members.FirstOrDefault(m => m.Name == entry.Name)
             ?? Given.Members.FirstOrDefault(m => IsAt(m, entry) && entries.All(e => e.Name != m.Name));
-        string? known = url.IsAddress ? url.Host : ListenAddressOf(host) ?? old?.Address;
+        string? known = url.IsAddress ? url.Host : ListenAddressOf(host) ?? (host is null ? old?.Address : AddressOf(via));
         string address = known ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, url);
         EtcdMember member = (old ?? new(entry.Name, address)) with
         {
@@ -256,6 +318,9 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         };
         return member.EffectivePeerPort(Given) == url.Port ? member : member with { PeerPort = url.Port };
     }
+
+    private string? AddressOf(EtcdMember via) => IpLiteral.TryParse(via.Address, out _) ? via.Address
+        : Given.Members.FirstOrDefault(m => m.Name == via.Name)?.Address;
 
     private static string? ListenAddressOf(ObservedHost? host)
         => MemberUrl.Parse(host?.Settings["listen-peer-urls"] ?? "") is { Host: not ("0.0.0.0" or "::") } listener ? listener.Host : null;

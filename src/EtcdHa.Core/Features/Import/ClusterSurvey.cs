@@ -67,6 +67,20 @@ internal sealed class ClusterSurvey(
         },
         cancellationToken);
 
+    /// <summary>Asks the etcd at other addresses, with the client certificate and the client port of a host.</summary>
+    public async Task<PeerAnswer[]> AskPeersAsync(ObservedHost host, string[] addresses, CancellationToken cancellationToken)
+    {
+        if (addresses.Length == 0)
+        {
+            return [];
+        }
+
+        HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
+        var probe = new PeerProbe(context, etcd, host.Via, await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken));
+        PeerAnswer?[] answers = await Task.WhenAll(addresses.Select(peer => probe.AskAsync(peer, host.ClientUrls[0].Port, cancellationToken)));
+        return [.. answers.OfType<PeerAnswer>()];
+    }
+
     /// <summary>Queries the hosts on which etcd runs, and returns the answers of those that respond.</summary>
     public async Task<IReadOnlyDictionary<EtcdMember, T>> QueryRunningAsync<T>(
         IEnumerable<ObservedHost> hosts, Func<ObservedHost, CancellationToken, Task<T>> query, CancellationToken cancellationToken)

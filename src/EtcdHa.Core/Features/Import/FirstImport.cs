@@ -7,8 +7,8 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;
 
@@ -26,9 +26,12 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     {
         Context.Events.Progress(null, $"Reading the member list from {Context.Hosts.NameOf(Given.Members[0])}");
         ObservedHost start = await Survey.InspectAsync(Given.Members[0], cancellationToken);
-        (IReadOnlyList<EtcdClusterMember> entries, bool isAnswering) = await MembersKnownToAsync(start, cancellationToken);
-        FoundMember[] members = await FindHostsAsync(entries, entry => HostByName(entry, start), cancellationToken);
-        if (!AcceptsAbsent(members, start))
+        var search = new MemberSearch(Context, Survey, start, GuessHost);
+        FoundList list = await search.FindAsync(NamedMembers(start), Warnings.Add, cancellationToken);
+        bool isAnswering = search.IsAnswering;
+        EtcdClusterMember[] entries = Named(list.Entries);
+        FoundMember[] members = await FindHostsAsync(entries, entry => HostByName(entry, start, list), cancellationToken);
+        if (!AcceptsAbsent(members, start, list))
         {
             return null;
         }
@@ -37,21 +40,24 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
             ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, start.HostName, start.CertificateFiles[0].Path);
 
         // The data directory has the cluster ID even without a quorum, so etcd is queried only for what the files do not show.
-        bool hasOwnData = start.ClusterId is not null
-            && entries.Any(e => e.Name == NameOf(start) && (e.Id is "" || e.Id == start.MemberId));
+        bool hasId = list.ClusterId is not null && (list.ClusterId != start.ClusterId || list.HasQuorum
+            || entries.Any(e => e.Name == start.EffectiveName && (e.Id is "" || e.Id == start.MemberId)));
         bool hasVersion = ManifestDifference.ImageOf(start.Manifest) is { } image && EtcdImage.Parse(image)?.Tag is not null;
-        EtcdEndpointHealth? health = isAnswering && !(hasOwnData && hasVersion) ? await Survey.CheckAsync(start, cancellationToken) : null;
-        string? id = hasOwnData ? start.ClusterId : health?.ClusterId ?? Given.ClusterId;
+        EtcdEndpointHealth? health = isAnswering && !(hasId && hasVersion) ? await Survey.CheckAsync(start, cancellationToken) : null;
+        string? id = hasId ? list.ClusterId : health?.ClusterId ?? Given.ClusterId;
         ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
 
         // The inspection does not see an etcd that runs under an unexpected user, but its answer shows that it runs.
-        ObservedHost[] answering = isAnswering ? [start with { IsEtcdRunning = true }] : [];
+        ObservedHost[] answering = isAnswering && (start.ClusterId ?? id) == id
+            ? [start with { IsEtcdRunning = true }]
+            : [.. own.Where(host => host != start && host.ClusterId == id && list.HasQuorum).Take(1)];
         string? uid = id is null ? null : await UidAsync(id, ca, own, answering, cancellationToken);
         EtcdTopology topology = FirstTopology.Of(Given, members, start, KubernetesVersion, health?.Version, Warnings);
         topology = TopologyRules.Validate(topology with
         {
             ClusterId = id,
             ClusterUid = uid,
+            IsMemberListGuessed = list.Doubt is not null,
             CaKeyHost = CaKeyHostOf(members, Given.Members.FirstOrDefault(Given.HoldsCaKey)?.Name),
             BackupSchedule = BackupScheduleRules.Safest(own.Select(h => h.AppliedSettings.Schedule)),
         }).Topology;
@@ -84,23 +90,35 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
             ?? LikeListedMember(entry, keepsHostKeyPolicy: false);
 
     // An import builds the topology from the hosts' settings, so a host must run under the entry's name. Its data may be unreadable.
-    private ObservedHost? HostByName(EtcdClusterMember entry, ObservedHost start)
+    private ObservedHost? HostByName(EtcdClusterMember entry, ObservedHost start, FoundList list)
     {
-        ObservedHost? host = entry.Name == NameOf(start) ? start : Survey.HostAt(GuessHost(entry).Address);
-        return host is not null && NameOf(host) == entry.Name && !HasOtherData(host, start) ? host : null;
+        ObservedHost? host = entry.Name == start.EffectiveName ? start : Survey.HostAt(GuessHost(entry).Address);
+        return host?.EffectiveName == entry.Name && !HasOtherData(host, start, list) ? host : null;
+    }
+
+    // An import that follows a guess must not forget the members that the guess has found.
+    private EtcdClusterMember[] NamedMembers(ObservedHost start)
+    {
+        bool hasSameCa = start.Trusts(Context.Staging.Files.ReadText(Context.Staging.CaCertificatePath));
+        EtcdTopology? guess = TopologyStore.FindStaged(Context.StagingPath) is { IsMemberListGuessed: true } staged && hasSameCa ? staged : null;
+        return
+        [
+            .. Given.Members.Skip(1).Select(member => EtcdClusterMember.At(member.Name, member.PeerUrl(Given))),
+            .. guess?.Members.Select(member => EtcdClusterMember.At(member.Name, member.PeerUrl(guess))) ?? [],
+        ];
     }
 
     // A host that is down, wiped or reused causes only a warning. Any other problem, such as an unknown host key, is one that the operator
     // can fix, so it stops an import.
-    private bool AcceptsAbsent(FoundMember[] members, ObservedHost start)
+    private bool AcceptsAbsent(FoundMember[] members, ObservedHost start, FoundList list)
     {
         bool isAccepted = true;
         foreach ((EtcdClusterMember entry, EtcdMember via, _) in members.Where(m => m.Host is null))
         {
             ObservedHost? host = Survey.HostAt(via.Address);
             Exception error = host is null ? Survey.FailureAt(via.Address)!
-                : new EtcdHostException(EtcdError.MemberNameMismatch, host.HostName, entry.Name, NameOf(host)) { Subject = via };
-            bool isReused = host is not null && HasOtherData(host, start);
+                : new EtcdHostException(EtcdError.MemberNameMismatch, host.HostName, entry.Name, host.EffectiveName) { Subject = via };
+            bool isReused = host is not null && HasOtherData(host, start, list);
             if (isReused || (error is EtcdHaException known && HostIsDown.Contains(known.Id)))
             {
                 Warnings.Add((isReused ? $"{host!.HostName} has the data of another cluster." : error.Message)
@@ -115,32 +133,6 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         }
 
         return isAccepted;
-    }
-
-    // If etcd does not answer, the list comes from the database, because a cluster that was built by hand may have no kubeadmcfg.yaml.
-    private async Task<(IReadOnlyList<EtcdClusterMember> Entries, bool IsAnswering)> MembersKnownToAsync(
-        ObservedHost start, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (Named(await Survey.ListAsync(start, cancellationToken)), true);
-        }
-        catch (EtcdHaException e) when (e.Id is EtcdError.EtcdMemberListFailed or EtcdError.HostClientCertificateNotFound)
-        {
-            IReadOnlyList<EtcdSnapshotMember>? stored =
-                await HostDatabase.MembersAsync(Context.Hosts, start.Via, start.DatabasePath, cancellationToken);
-            IReadOnlyList<EtcdClusterMember> entries = stored is [_, ..]
-                ? [.. stored.Select(m => new EtcdClusterMember(m.Id, m.Name, m.PeerUrls, m.ClientUrls, m.IsLearner))]
-                : EntriesOf(start.Settings["initial-cluster"] ?? "");
-            if (entries.All(entry => entry.Name != NameOf(start)))
-            {
-                throw;
-            }
-
-            Warnings.Add($"{e.Message} The member list was read from the {(stored is [_, ..] ? "database" : "initial-cluster flag")} on "
-                + $"{start.HostName} instead. Check the list, and then run Get-EtcdCluster for the next steps.");
-            return (Named(entries), false);
-        }
     }
 
     private async Task<string> UidAsync(
@@ -163,7 +155,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     {
         EtcdUnmanagedFiles[] all = await Task.WhenAll(found.Select(async host =>
         {
-            EtcdMember member = topology.Members.First(m => m.Name == NameOf(host));
+            EtcdMember member = topology.Members.First(m => m.Name == host.EffectiveName);
             HostSession session = await Context.Hosts.OpenAsync(host.Via, cancellationToken);
             bool hasOwnKubeletFiles =
                 await HasOwnKubeletFilesAsync(session, new(topology, member, session.HostName, ""), cancellationToken);
@@ -174,7 +166,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     }
 
     private static bool HasOwnConfig(EtcdTopology topology, ObservedHost host) => InitialClusterState.AreEquivalent(
-        KubeadmConfigWriter.Write(topology, topology.Members.First(m => m.Name == NameOf(host))), host.KubeadmConfig);
+        KubeadmConfigWriter.Write(topology, topology.Members.First(m => m.Name == host.EffectiveName)), host.KubeadmConfig);
 
     private static async Task<bool> HasOwnKubeletFilesAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
@@ -189,7 +181,20 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         }
     }
 
-    private static string NameOf(ObservedHost host) => host.Name ?? "default";
+    // A member that was restored by hand, or that has missed a restore, has another cluster ID too.
+    private static bool HasOtherData(ObservedHost host, ObservedHost start, FoundList list)
+    {
+        if (host == start || host.ClusterId is not { } id || id == (list.ClusterId ?? id))
+        {
+            return false;
+        }
 
-    private static bool HasOtherData(ObservedHost host, ObservedHost start) => host.ClusterId is { } id && id != (start.ClusterId ?? id);
+        if (host.Identity.Uid is { } uid && start.Identity.Uid is { } own)
+        {
+            return uid != own;
+        }
+
+        return !host.Trusts(start.Ca)
+            || host.Settings[MemberArguments.InitialClusterToken] != start.Settings[MemberArguments.InitialClusterToken];
+    }
 }

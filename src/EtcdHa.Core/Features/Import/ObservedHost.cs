@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Configuration.Yaml;
@@ -58,6 +59,9 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     public string? Name => Settings["name"];
 
+    /// <summary>The name, or etcd's default.</summary>
+    public string EffectiveName => Name ?? "default";
+
     public string? PeerUrl => Settings["initial-advertise-peer-urls"]?.Split(',')[0];
 
     public bool IsEtcdRunning { get; init; }
@@ -108,10 +112,18 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     public string DatabasePath => HostDatabase.PathOf(WithDataDirectory);
 
+    public string DataDirectory => WithDataDirectory.DataDirectory;
+
+    /// <summary>The members in --initial-cluster. etcd reads the flag only at its first start, so it does not prove a member list.</summary>
+    public IReadOnlyList<EtcdClusterMember> InitialMembers => EtcdClusterMember.ListOf(Settings["initial-cluster"] ?? "");
+
+    /// <summary>The query for the last errors in etcd's log.</summary>
+    public HostQuery<string> LogQuery => EtcdLog.Query(WithDataDirectory, Via);
+
     private EtcdTopology WithDataDirectory => Unknown with
     {
         // etcd's default is NAME.etcd. Like any relative path, it starts at the working directory (server/etcdmain/etcd.go).
-        DataDirectory = (Settings["data-dir"] ?? $"{Settings["name"] ?? "default"}.etcd") switch
+        DataDirectory = (Settings["data-dir"] ?? $"{EffectiveName}.etcd") switch
         {
             ['/', ..] and var absolute => absolute,
             var relative => WorkingDirectory is null ? Unknown.DataDirectory : $"{WorkingDirectory}/{relative}",
@@ -345,7 +357,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             Evidence = Array.Find(units, u => u[0] == $"{etcd.Id}") is [_, { Length: > 0 } unit] ? unit
                 : $"etcd runs, but {MemberSteps.ManifestPath} does not exist",
         };
-        string directory = service.WithDataDirectory.DataDirectory;
+        string directory = service.DataDirectory;
         bool isRelative = directory.StartsWith("/proc/", StringComparison.Ordinal);
         return service with
         {

@@ -18,9 +18,11 @@ namespace EtcdHa.Core.Features.Restore;
 /// <summary>Observes the source and the hosts of a restore, and finds an interrupted restore to resume. Changes nothing.</summary>
 internal sealed class RestoreInspector(ClusterContext context, RestoreRequest request, RestoreChecks checks) : IDisposable
 {
+    private static readonly TimeSpan OldHostsMaxAge = TimeSpan.FromSeconds(30);
+
     private OpenSnapshot? _snapshot;
     private RestoreSource? _source;
-    private OldHosts? _oldHosts;
+    private (OldHosts Hosts, long At)? _oldHosts;
     private IReadOnlyList<string>? _keyCounts;
 
     private long? _newestKnown;
@@ -50,7 +52,8 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         };
 
         // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
-        if (!state.Hosts.Values.Any(host => host.Restore?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true))
+        bool isResumed = state.Hosts.Values.Any(host => host.Restore?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true);
+        if (!isResumed)
         {
             origin.RequireAllowed();
         }
@@ -68,13 +71,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
 
         state = await WithManifestsAsync(await WithSizesAsync(state, cancellationToken), cancellationToken);
         _newestKnown ??= Math.Max(origin.HighestRevision, await NewestKnownAsync(state, state.Pending, cancellationToken));
-        OldHosts oldHosts = OldHosts.None;
-        if (state.Pending.Length > 0)
-        {
-            // A host that is gone costs a timeout, so the old hosts are inspected only once.
-            _oldHosts ??= await OldHosts.FindAsync(context, request, cancellationToken);
-            oldHosts = _oldHosts;
-        }
+        OldHosts oldHosts = state.Pending.Length == 0 ? OldHosts.None : await FindOldHostsAsync(state, isResumed, cancellationToken);
 
         // Only the confirmation shows the counts, so the plan after the lock does not count again.
         EtcdQuorum? running =
@@ -113,7 +110,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     {
         EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
         string id = EtcdIds.Hex(EtcdIds.ClusterId(restored));
-        return restored with { ClusterId = id, ClusterUid = uid ?? ClusterUid.Derive(id, caSha256: null) };
+        return restored with { ClusterId = id, ClusterUid = uid ?? ClusterUid.Derive(id, caSha256: null), IsMemberListGuessed = false };
     }
 
     // Returns the state from which to resume an interrupted restore of the same source; null if none can be resumed.
@@ -139,6 +136,18 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         bool hasNewMember = resumed.Members.Any(
             m => DataOwnership.Of(resumed.Desired, m, resumed.Hosts[m.Name].Data).Owner == EtcdDataOwner.ThisCluster);
         return hasNewMember || (hasRun && resumed.Pending.Length > 0) ? null : resumed;
+    }
+
+    // A host that is gone costs a timeout, so the search is repeated only if the operator has taken some time to confirm.
+    private async Task<OldHosts> FindOldHostsAsync(RestoreState state, bool isResumed, CancellationToken cancellationToken)
+    {
+        if (_oldHosts is not { } last || context.Clock.GetElapsedTime(last.At) > OldHostsMaxAge)
+        {
+            OldHosts found = await new OldHostSearch(context, request, state, isResumed).FindAsync(cancellationToken);
+            _oldHosts = (found, context.Clock.GetTimestamp());
+        }
+
+        return _oldHosts.Value.Hosts;
     }
 
     private RestoreCa RequireValidRequest()
@@ -182,7 +191,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         {
             DatabaseSize = await HostDatabase.SizeAsync(context.Hosts, survivor, path, cancellationToken) ?? 0,
             SurvivorVoters =
-                (await HostDatabase.MembersAsync(context.Hosts, survivor, path, cancellationToken))?.Count(m => !m.IsLearner) ?? 0,
+                (await HostDatabase.MembersAsync(context.Hosts, survivor, path, cancellationToken))?.Current.Count(m => !m.IsLearner) ?? 0,
         };
     }
 

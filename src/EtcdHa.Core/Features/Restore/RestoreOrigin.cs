@@ -84,7 +84,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
             : new EtcdClusterException(EtcdError.RestoreSourceUnidentified, source, Found.Name, named, members) { Subject = named };
     }
 
-    // A blank host shows nothing about the parent, even at its address: a rehearsal may use the same addresses in an isolated network.
+    // A blank or silent host shows nothing about the parent, even at its address: a rehearsal may run in an isolated network.
     private bool StopsParent(RestoreState state)
     {
         int members = (request.Original ?? context.Topology).Members.Count;

@@ -62,7 +62,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     token => request.RollsBack
                         ? QuorumGuard.RequireStoppableForRestoreAsync(state.ToStop, token)
                         : Restore.Checks.RequireQuorumLostAsync(state, token),
-                    token => Task.Run(() => state.OldHosts.RequireNoneRunning(request.Original ?? Topology), token),
+                    token => Task.Run(() => state.OldHosts.RequireGone(request.Original ?? Topology, Context.StagingPath), token),
                     token => Task.Run(() => Restore.Checks.RequireRestorable(state), token),
                     token => ApiServers.RequireOriginalGoneAsync(token),
                     async token => await ApiServers.RequireEncryptionKeysAsync(

@@ -91,6 +91,7 @@ internal static class RestoreTopology
             Name = name,
             ClusterId = null,
             ClusterUid = null,
+            IsMemberListGuessed = false,
             InitialClusterToken = InitialClusterToken.New(RandomNumberGenerator.GetBytes),
             IsTokenGenerated = false,
             ControlPlane = [],

@@ -88,7 +88,8 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             facts = await drift.CompleteAsync(facts, limit.Token);
         }
 
-        if (facts.Break is not null || (!facts.HasQuorum && facts.OwnHosts.Any()))
+        bool needsChoice = facts.Break is not null || facts.IsMemberListDisputed || topology.IsMemberListGuessed;
+        if (needsChoice || (!facts.HasQuorum && facts.OwnHosts.Any()))
         {
             facts = await reader.WithServedDataAsync(facts, limit.Token);
             facts = await FactLimits.OrAsync(Task.Run(() => WithMoreSnapshots(facts, limit.Token), limit.Token), _ => facts);

@@ -22,7 +22,7 @@ internal static class HostDatabase
         => ReadAsync<DataPosition?>(hosts, member, path, file => SnapshotContent.ReadPosition(file, cancellationToken), cancellationToken);
 
     /// <inheritdoc cref="PositionAsync" path="/returns"/>
-    public static Task<IReadOnlyList<EtcdSnapshotMember>?> MembersAsync(
+    public static Task<StoredMembers?> MembersAsync(
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
         => ReadAsync(hosts, member, path, file => SnapshotContent.ReadMembers(file, cancellationToken), cancellationToken);
 

@@ -19,9 +19,11 @@ namespace EtcdHa.Commands;
 /// <para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to
 /// the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same
 /// SSH user, port and settings as the host that you specified.</para>
-/// <para>If etcd does not answer, for example because its certificates have expired, the cmdlet reads the member list from the host's
-/// database and warns. If a member's host is down, the cmdlet assumes that it is configured like the others and warns. If the hosts need
-/// different SSH settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</para>
+/// <para>If etcd does not answer, or knows only itself, the cmdlet looks for its peers: in the host's flags and data files, among the hosts
+/// that connect to the peer port, and through the control plane endpoint. It asks them for the member list. If it finds no proof of the
+/// list, it warns, and the topology has memberListGuessed. Get-EtcdCluster then shows the next steps.</para>
+/// <para>If a member's host is down, the cmdlet assumes that it is configured like the others and warns. If the hosts need different SSH
+/// settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</para>
 /// <para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The manifests can write etcd flags in any form,
 /// such as --name=value or --name value. The cmdlet detects the Kubernetes version from the manifests.</para>
 /// <para>The topology describes the manifests as they are. Other URLs and certificate paths become extra arguments. Volumes, resources
@@ -41,7 +43,8 @@ namespace EtcdHa.Commands;
 /// and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are
 /// lost. The rest of the file, including comments and SSH settings, is kept.</para>
 /// <para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now
-/// belongs to another cluster, even if that cluster has the same member names.</para>
+/// belongs to another cluster, even if that cluster has the same member names. It keeps a member whose etcd still answers, even if
+/// the member list lacks it.</para>
 /// <para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no
 /// longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</para>
 /// <para>See about_EtcdHa_TakeOverCluster.</para>
@@ -104,6 +107,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// </summary>
     [Parameter(ParameterSetName = RefreshSet), ValidateNotNullOrEmpty]
     public string? SourceCluster { get; set; }
+
+    /// <summary>With -Refresh, confirms that a cluster with a guessed member list has no other members.</summary>
+    [Parameter(ParameterSetName = RefreshSet)]
+    public SwitchParameter ConfirmMemberList { get; set; }
 
     /// <summary>
     /// The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the
@@ -215,14 +222,14 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         await using var work = new ClusterWork(
             cluster.Topology, cluster.Members, staging, ThrottleLimit, Activity, pipeline, connector, targets);
         ClusterImporter importer = Refresh
-            ? new ClusterRefresh(work.Context, new EtcdHealthClient()) { SourceCluster = SourceCluster }
+            ? new ClusterRefresh(work.Context, new EtcdHealthClient()) { SourceCluster = SourceCluster, ConfirmsMemberList = ConfirmMemberList }
             : new FirstImport(work.Context, new EtcdHealthClient()) { KubernetesVersion = KubernetesVersion };
         if (await importer.ObserveAsync(cancellationToken) is not { } found)
         {
             return;
         }
 
-        EtcdTopology topology = Refresh ? found.Topology : TopologyStore.WithStaged(found.Topology, staging);
+        EtcdTopology topology = Refresh ? found.Topology : TopologyStore.WithStagedUnlessGuessed(found.Topology, staging);
         topology = topology with { Name = Name ?? topology.Name };
         StagedEdit.Refuse(Refresh ? cluster.Topology : topology, staging);
         string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));

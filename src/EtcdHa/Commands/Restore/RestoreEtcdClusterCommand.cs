@@ -22,6 +22,9 @@ namespace EtcdHa.Commands;
 /// <para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough
 /// members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember.
 /// The reason is that an old member on that host must never contact the restored cluster.</para>
+/// <para>Before its first change, the cmdlet contacts every other peer that the snapshot, the topology or a host's data names. If one still
+/// serves this cluster, the cmdlet refuses. If one does not answer, name its address with -LostMember, unless the cluster has removed it.
+/// A copy for a drill needs neither.</para>
 /// <para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet
 /// creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath.
 /// Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</para>
@@ -222,10 +225,20 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     [ValidateNotNullOrEmpty]
     public string? CaKeyPath { get; set; }
 
-    /// <summary>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</summary>
+    /// <summary>
+    /// The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer
+    /// outside the restored cluster, such as a host that -Address replaces, specify its address.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string[] LostMember { get; set; } = [];
+
+    /// <summary>
+    /// Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member
+    /// list. Neither -SourceCluster nor -Confirm:$false replaces it.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter ConfirmMemberList { get; set; }
 
     /// <summary>
     /// Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's
@@ -323,6 +336,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
             IsSnapshotUnnamed = Backup is not null || (file is not null && file != FilePaths.New(this, SnapshotPath)),
             Survivor = FromMember.Length > 0 ? FromMember : null,
             LostMembers = LostMember,
+            ConfirmsMemberList = ConfirmMemberList,
             SkipsHashCheck = SkipHashCheck,
             SourceCluster = SourceCluster,
             MayKeepRevision = AllowOldRevision,

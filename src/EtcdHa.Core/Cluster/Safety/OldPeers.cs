@@ -1,0 +1,111 @@
+using EtcdHa.Core.Configuration.Topology;
+
+namespace EtcdHa.Core.Cluster.Safety;
+
+/// <summary>An address at which the cluster has had a member, and that a restore leaves alone.</summary>
+/// <param name="Source">What names the peer, such as "the snapshot".</param>
+internal sealed record OldPeer(MemberUrl Url, string Source)
+{
+    /// <summary>The peer's entry in an earlier topology, with its SSH settings; null if only etcd's data or flags name it.</summary>
+    public EtcdMember? Member { get; init; }
+
+    /// <summary>The member IDs that the peer has had.</summary>
+    public IReadOnlyList<string> Ids { get; init; } = [];
+
+    /// <summary>Whether the history shows that the peer has left the cluster, or only a hint names it. It then need not answer.</summary>
+    public bool MayBeSilent { get; init; }
+
+    /// <summary>Whether etcd's data names the peer as a former member.</summary>
+    public bool HasLeft => MayBeSilent && Ids.Count > 0;
+}
+
+/// <summary>Finds the peers that could go on serving the old data beside a restored cluster.</summary>
+internal static class OldPeers
+{
+    /// <summary>Returns each address once. Loopback URLs, and the members of another cluster's snapshot, are left out.</summary>
+    public static IReadOnlyList<OldPeer> Of(ClusterFacts facts, RestoreRequest request)
+    {
+        if (request.IsCopy)
+        {
+            return [];
+        }
+
+        // The members that -SingleMember drops are in the topology, so the restore has its own checks for them.
+        IEnumerable<OldPeer> named = [.. InTopologies(facts, request), .. InSnapshot(facts, request), .. OnHosts(facts)];
+        return
+        [
+            .. from peer in named
+               where !peer.Url.IsLocal && !IsInTopology(facts.Topology, peer.Url.Host)
+               group peer by peer.Member?.Address ?? AddressOf(peer.Url.Host) into same
+               select same.OrderBy(peer => (peer.Member is null, peer.MayBeSilent)).First() with
+               {
+                   Ids = [.. same.SelectMany(peer => peer.Ids)],
+                   MayBeSilent = same.All(peer => peer.MayBeSilent),
+               },
+        ];
+
+        string AddressOf(string host) => request.Original?.Members.FirstOrDefault(m => m.DnsName == host)?.Address ?? host;
+    }
+
+    public static bool IsInTopology(EtcdTopology topology, string host) => topology.Members.Any(m => m.Address == host || m.DnsName == host);
+
+    // If the operator has edited the addresses in the topology file, only the staging folder still lists the old hosts.
+    private static IEnumerable<OldPeer> InTopologies(ClusterFacts facts, RestoreRequest request)
+    {
+        EtcdTopology original = request.Original ?? facts.Topology;
+        return from topology in new[] { original, facts.Staged.Topology }.OfType<EtcdTopology>()
+               from member in topology.Members
+               select new OldPeer(MemberUrl.Parse(member.PeerUrl(topology))! with { Host = member.Address }, "the earlier topology")
+               {
+                   Member = member,
+                   MayBeSilent = topology != original && IsListCurrent(facts),
+               };
+    }
+
+    private static IEnumerable<OldPeer> InSnapshot(ClusterFacts facts, RestoreRequest request)
+    {
+        if (facts.Snapshots.FirstOrDefault(saved => saved.Content.Path == request.SnapshotPath) is not { } snapshot)
+        {
+            return [];
+        }
+
+        // -SourceCluster does not show that the snapshot is of another cluster: a damaged node may have lost its identity.
+        Ownership owner = facts.OwnerOf(snapshot);
+        EtcdTopology original = request.Original ?? facts.Topology;
+        bool sharesHost = snapshot.Content.Members.SelectMany(m => m.PeerUrls).Select(MemberUrl.Parse)
+            .Any(url => url is not null && IsInTopology(original, url.Host));
+        if (owner == Ownership.Foreign && !sharesHost)
+        {
+            return [];
+        }
+
+        bool isOfThisCluster = owner == Ownership.Ours || sharesHost;
+        bool isOutdated = facts.IsRestoredSince(snapshot.Identity.ClusterIds[0])
+            || facts.History.RelationOf(facts.RevisionOf(snapshot)) == Relation.Elsewhere;
+        return Of(facts, snapshot.Content.Members, "the snapshot", mayBeSilent: !isOfThisCluster || isOutdated);
+    }
+
+    private static IEnumerable<OldPeer> OnHosts(ClusterFacts facts) =>
+    [
+        .. facts.OwnHosts.SelectMany(host => Of(
+            facts, host.StoredMembers?.Current ?? [], $"the data of {host.Member}", mayBeSilent: facts.RoleOf(host) != HostRole.Member)),
+        .. from host in facts.OwnHosts
+           from known in host.KnownMembers
+           let url = MemberUrl.Parse(known.PeerUrl)
+           where url is not null
+           select new OldPeer(url, $"the configuration of {host.Member}") { MayBeSilent = true },
+    ];
+
+    private static IEnumerable<OldPeer> Of(ClusterFacts facts, IEnumerable<EtcdSnapshotMember> members, string source, bool mayBeSilent) =>
+        from member in members
+        from url in member.PeerUrls.Take(1).Select(MemberUrl.Parse)
+        where url is not null
+        select new OldPeer(url, source) { Ids = [member.Id], MayBeSilent = mayBeSilent || HasLeft(facts, member.Id) };
+
+    // A member keeps its ID when it gets a new address.
+    private static bool HasLeft(ClusterFacts facts, string memberId) => IsListCurrent(facts)
+        || facts.Members.Any(host => host.MemberId == memberId || host.StoredMembers?.Removed.Contains(memberId) == true);
+
+    private static bool IsListCurrent(ClusterFacts facts)
+        => facts is { HasQuorum: true, CurrentMemberList: not null, Break: null, Topology.IsMemberListGuessed: false };
+}

@@ -1,0 +1,187 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>A member list, with its evidence.</summary>
+/// <param name="Source">Where the list was read, such as "the database on node1".</param>
+/// <param name="ClusterId">Null if the source does not show it.</param>
+internal sealed record FoundList(IReadOnlyList<EtcdClusterMember> Entries, string Source, string? ClusterId)
+{
+    /// <summary>Why the list may lack members; null if it is known.</summary>
+    public string? Doubt { get; init; }
+
+    public bool HasQuorum { get; init; }
+}
+
+/// <summary>
+/// Finds the member list from one host, which may be the broken one. Such a host often knows only itself: kubeadm's first node has no
+/// other member in --initial-cluster, and starts a cluster of one when it loses its data. So the search also asks the host's peers.
+/// </summary>
+/// <param name="guessHost">Returns a member with SSH settings for an entry's host.</param>
+internal sealed class MemberSearch(
+    ClusterContext context, ClusterSurvey survey, ObservedHost start, Func<EtcdClusterMember, EtcdMember> guessHost)
+{
+    private EtcdHaException? _failure;
+
+    /// <summary>Whether the etcd on the start host has returned a member list.</summary>
+    public bool IsAnswering => _failure is null;
+
+    private MemberUrl OwnUrl => MemberUrl.Parse(start.PeerUrl ?? "") ?? MemberUrl.Parse(EtcdClusterMember.DefaultPeerUrl)!;
+
+    /// <param name="named">The members that the operator's topology, or an earlier guess, names.</param>
+    /// <exception cref="EtcdHaException">etcd does not answer, and no file names the host's member.</exception>
+    public async Task<FoundList> FindAsync(IReadOnlyList<EtcdClusterMember> named, Action<string> warn, CancellationToken cancellationToken)
+    {
+        FoundList own = await OwnListAsync(cancellationToken);
+        bool isPlain = IsAnswering && own is { Doubt: null, Entries.Count: > 1 };
+        PeerHints hints = await context.Hosts.TryQueryAsync(
+            start.Via, PeerHints.Query(start.DataDirectory, OwnUrl.Port, readsData: !isPlain), PeerHints.Timeout, cancellationToken)
+            ?? PeerHints.None;
+        EtcdClusterMember[] configured = isPlain ? [] : Others([.. own.Entries, .. start.InitialMembers, .. named]);
+        string[] strangers = [.. hints.All.Where(host => !IsStart(host) && own.Entries.All(entry => entry.Host != host))];
+        PeerAnswer[] answers = await survey.AskPeersAsync(start, [.. configured.Select(e => e.Host!).Union(strangers)], cancellationToken);
+        FoundList? better = Better(own, answers.Select(ListOf));
+        if (better is null && own.Doubt is not null)
+        {
+            better = Better(own, await StoredListsAsync(configured, cancellationToken));
+        }
+
+        FoundList found = better ?? WithDoubts(own, configured, answers, [.. hints.Connected.Intersect(strangers)]);
+        if (found.Entries.All(entry => entry.Name != start.EffectiveName) && better is null && _failure is not null)
+        {
+            throw _failure;
+        }
+
+        if (Warning(found, isOwn: better is null) is { } warning)
+        {
+            warn(warning);
+        }
+
+        return found;
+    }
+
+    private string? Warning(FoundList found, bool isOwn)
+    {
+        string names = string.Join(", ", found.Entries.Select(entry => $"{entry.Name} ({entry.Host})"));
+        string? warning = found switch
+        {
+            { Doubt: { } doubt } => $"The member list is a guess, because {doubt}. It has: {names}. "
+                + "If the cluster has other members, import it from one of them.",
+            _ when !isOwn || !IsAnswering => $"The member list was read from {found.Source}. It has: {names}.",
+            _ => null,
+        };
+        return warning is null ? null : $"{warning} Run Get-EtcdCluster for the next steps. {_failure?.Message}".TrimEnd();
+    }
+
+    private async Task<FoundList> OwnListAsync(CancellationToken cancellationToken)
+    {
+        FoundList? list;
+        try
+        {
+            list = new(await survey.ListAsync(start, cancellationToken), $"etcd on {start.HostName}", start.ClusterId);
+        }
+        catch (EtcdHaException e) when (e.Id is EtcdError.EtcdMemberListFailed or EtcdError.HostClientCertificateNotFound)
+        {
+            _failure = e;
+            list = await StoredListAsync(start, cancellationToken);
+        }
+
+        if (list is null)
+        {
+            return new(start.InitialMembers, $"the flags on {start.HostName}", start.ClusterId)
+            {
+                Doubt = $"{start.HostName} has no readable data, and its --initial-cluster flag does not list members that joined later",
+            };
+        }
+
+        if (list.Entries is [{ HasDefaultUrl: true } alone] && !OwnUrl.IsLocal)
+        {
+            return list with
+            {
+                Entries = [alone with { Name = start.EffectiveName, PeerUrls = [start.PeerUrl!] }],
+                Doubt = $"the data on {start.HostName} was restored without --initial-cluster",
+            };
+        }
+
+        // Only the first node of a stacked cluster bootstraps alone. Other clusters may be new, and still empty.
+        bool mayBeNew = !IsAnswering || (list.Entries.Count == 1 && start.ManagedBy == EtcdManager.Kubeadm);
+        return mayBeNew && await HasStartedAgainAsync(start, cancellationToken)
+            ? list with { Doubt = $"etcd on {start.HostName} has started without data, so it knows only the members in its flags" }
+            : list;
+    }
+
+    private async Task<bool> HasStartedAgainAsync(ObservedHost host, CancellationToken cancellationToken)
+    {
+        if (await HostDatabase.PositionAsync(context.Hosts, host.Via, host.DatabasePath, cancellationToken) is { Revision: <= KnownRevision.Empty })
+        {
+            return true;
+        }
+
+        return EtcdLog.ReportsOtherLeader(await context.Hosts.TryQueryAsync(host.Via, host.LogQuery, PeerHints.Timeout, cancellationToken) ?? "");
+    }
+
+    private async Task<FoundList?> StoredListAsync(ObservedHost host, CancellationToken cancellationToken)
+        => await HostDatabase.MembersAsync(context.Hosts, host.Via, host.DatabasePath, cancellationToken) is { Current: [_, ..] stored }
+            ? new(
+                [.. stored.Select(m => new EtcdClusterMember(m.Id, m.Name, m.PeerUrls, m.ClientUrls, m.IsLearner))],
+                $"the database on {host.HostName}", host.ClusterId)
+            : null;
+
+    // Logs in only to hosts that flags or the operator name. Any Kubernetes user can put a URL into the data.
+    private async Task<IEnumerable<FoundList>> StoredListsAsync(EtcdClusterMember[] configured, CancellationToken cancellationToken)
+    {
+        await survey.InspectAsync(configured.Select(guessHost), cancellationToken);
+        FoundList?[] lists = await Task.WhenAll(survey.Hosts.Where(host => host != start && host.Trusts(start.Ca)).Select(
+            async host => await HasStartedAgainAsync(host, cancellationToken) ? null : await StoredListAsync(host, cancellationToken)));
+        return lists.OfType<FoundList>();
+    }
+
+    private static FoundList ListOf(PeerAnswer answer)
+        => new(answer.Members, $"etcd at {answer.Health.Member!.Address}", answer.Health.ClusterId) { HasQuorum = answer.HasQuorum };
+
+    // A peer is of this cluster if it lists the start host. A quorum with the same cluster ID may also have removed that host.
+    private FoundList? Better(FoundList own, IEnumerable<FoundList> lists)
+    {
+        return lists.Where(list => list.Entries.Count > 1 && (list.Entries.Any(IsOfStart) ? IsBetter(list) : HasRemovedStart(list)))
+            .MaxBy(list => (list.HasQuorum, list.Entries.Count));
+
+        bool IsOfStart(EtcdClusterMember entry) => IsStart(entry.Host) && (entry.Name.Length == 0 || entry.Name == start.EffectiveName);
+
+        bool IsBetter(FoundList list) => own.Doubt is not null || list.Entries.Count > own.Entries.Count || (list.HasQuorum && !IsAnswering);
+
+        bool HasRemovedStart(FoundList list) => list.HasQuorum && !IsAnswering && list.ClusterId == own.ClusterId
+            && list.Entries.Any(entry => own.Entries.Concat(start.InitialMembers).Any(known => known.Host == entry.Host));
+    }
+
+    // After a restore by hand on every node, no member list has more than one entry.
+    private FoundList WithDoubts(FoundList own, EtcdClusterMember[] configured, PeerAnswer[] answers, string[] connected)
+    {
+        EtcdClusterMember[] alone = Others(
+            from answer in answers
+            let host = answer.Health.Member!.Address
+            where answer.Members.Count == 1 && (start.ManagedBy == EtcdManager.Kubeadm || configured.Any(entry => entry.Host == host))
+            let entry = answer.Members[0]
+            select entry.HasDefaultUrl ? entry with { PeerUrls = [(OwnUrl with { Host = host }).ToString()] } : entry);
+        string? doubt = own.Doubt ?? (own.Entries.Count, alone, connected) switch
+        {
+            (1, [var other, ..], _) => $"{other.Name} runs a cluster of its own with the same CA",
+            (1, _, [var host, ..]) => $"{host} connects to the peer port of {start.HostName}, but is not in its member list",
+            _ => null,
+        };
+        return doubt is null ? own : own with
+        {
+            Doubt = doubt,
+            Entries = [.. own.Entries.Concat(alone).Concat(configured).DistinctBy(entry => entry.Host).DistinctBy(entry => entry.Name)],
+        };
+    }
+
+    private EtcdClusterMember[] Others(IEnumerable<EtcdClusterMember> entries)
+        => [.. entries.Where(entry => entry.Host is { } host && !IsStart(host) && !MemberUrl.IsLocalHost(host)).DistinctBy(e => e.Host)];
+
+    private bool IsStart(string? host) => host == OwnUrl.Host || start.ClientUrls.Any(url => !url.IsLocal && url.Host == host);
+}

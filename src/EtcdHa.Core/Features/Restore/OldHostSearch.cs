@@ -1,0 +1,222 @@
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>Looks for survivors of the cluster outside the plan of a restore. Changes nothing.</summary>
+/// <param name="isResumed">Whether an interrupted run of this restore has passed the checks. Silent peers then count as gone.</param>
+internal sealed class OldHostSearch(ClusterContext context, RestoreRequest request, RestoreState state, bool isResumed)
+{
+    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(10);
+
+    private EtcdTopology Original => request.Original ?? context.Topology;
+
+    // A new workstation has the old CA only in the backup.
+    private PlacedCertificate[] Cas => field ??=
+    [
+        .. new[] { SavedCa, context.Guard?.Facts.Staged.Ca }.Concat(context.Guard?.Facts.OwnHosts.Select(host => host.Ca) ?? [])
+            .OfType<PlacedCertificate>(),
+    ];
+
+    private PlacedCertificate? SavedCa
+        => request is { SnapshotPath: { } path, SourceCluster: null } && new BackupFiles(path).CaCertificatePath is var saved && File.Exists(saved)
+            ? new(WorkstationFile.Read(saved), default)
+            : null;
+
+    private ClusterIdentity Cluster
+    {
+        get
+        {
+            ClusterIdentity cluster = context.Guard?.Facts.Identity ?? ClusterIdentity.Of(Original);
+            return cluster with { Cas = [.. cluster.Cas, .. SavedCa?.Fingerprints ?? []] };
+        }
+    }
+
+    public async Task<OldHosts> FindAsync(CancellationToken cancellationToken)
+    {
+        if (request.IsCopy)
+        {
+            return OldHosts.None;
+        }
+
+        ClusterFacts facts = await ReadFactsAsync(cancellationToken);
+        IReadOnlyList<OldPeer> named = OldPeers.Of(facts, request);
+        OldPeer[] peers = [.. named.Concat(await HintsAsync(facts, cancellationToken)).DistinctBy(peer => peer.Url.Host)];
+        if (peers.Length == 0)
+        {
+            return OldHosts.None;
+        }
+
+        var probe = new PeerProbe(context, new EtcdHealthClient(), state.Members[0], await CredentialsAsync(cancellationToken));
+        return new(await Task.WhenAll(peers.Select(peer => InspectAsync(peer, probe, cancellationToken))));
+    }
+
+    private async Task<ClusterFacts> ReadFactsAsync(CancellationToken cancellationToken)
+    {
+        EtcdTopology? staged = TopologyStore.FindStaged(context.StagingPath);
+        ClusterFacts facts = context.Guard?.Facts ?? new(context.Topology, new(context.StagingPath), [], context.Clock.GetUtcNow());
+        InspectedHost[] hosts = await Task.WhenAll(state.Hosts.Values.Select(async host => !host.Data.HasMember ? host : host with
+        {
+            StoredMembers = await HostDatabase.MembersAsync(context.Hosts, host.Member, HostDatabase.PathOf(context.Topology), cancellationToken),
+        }));
+        return facts with
+        {
+            Hosts = hosts,
+            Staged = facts.Staged with { Topology = staged is not null && TopologyStore.IsSameCluster(staged, Original) ? staged : null },
+            Snapshots = state.Source.Content is { } content ? [new(content, state.Source.Backup)] : [],
+        };
+    }
+
+    // The hints matter only if no database has a list with other members.
+    private async Task<IEnumerable<OldPeer>> HintsAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        EtcdTopology topology = context.Topology;
+        bool hasList = !topology.IsMemberListGuessed && facts.Hosts.Any(host => host.StoredMembers?.Current.Count > 1);
+        IEnumerable<OldPeer>[] found = await Task.WhenAll(facts.OwnHosts.Where(host => !hasList && host.IsInstalled).Select(async host =>
+        {
+            MemberUrl own = MemberUrl.Parse(host.Member.PeerUrl(topology))!;
+            PeerHints? hints = await context.Hosts.TryQueryAsync(
+                host.Member, PeerHints.Query(topology.DataDirectory, own.Port, readsData: true), PeerHints.Timeout, cancellationToken);
+            return (hints?.All ?? []).Where(address => !OldPeers.IsInTopology(topology, address))
+                .Select(address => new OldPeer(own with { Host = address }, $"the host of {host.Member}") { MayBeSilent = true });
+        }));
+        return found.SelectMany(peers => peers);
+    }
+
+    private async Task<EtcdClientCredentials?> CredentialsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return ClientCertificateFiles.Read(context.StagingPath, Original, Original.Members[0], EtcdClientIdentity.Healthcheck);
+        }
+        catch (EtcdCertificateException)
+        {
+            return await HostCredentials.FindAsync(context.Hosts, context.Topology with { Members = state.Members }, cancellationToken);
+        }
+    }
+
+    // A new workstation may be able to use only one of SSH, etcd's API and the peer port.
+    private async Task<OldHost> InspectAsync(OldPeer peer, PeerProbe probe, CancellationToken cancellationToken)
+    {
+        Task<InspectedHost?> overSsh = LogInAsync(peer, cancellationToken);
+        Task<PlacedCertificate?> certificate = probe.CertificateAsync(peer.Url, cancellationToken);
+        PeerAnswer? answer = await probe.AskAsync(
+            peer.Url.Host, (peer.Member ?? Original.Members[0]).EffectiveClientPort(Original), cancellationToken);
+        InspectedHost? host = await overSsh;
+        PlacedCertificate? presented = await certificate;
+        OldHostState found;
+        if (host is not null && (answer is null || OwnerOf(host) == Ownership.Foreign))
+        {
+            found = StateOf(host, peer.Member!);
+        }
+        else
+        {
+            found = answer is null ? StateOf(presented, peer) : StateOf(answer, peer);
+        }
+
+        bool isDeclared = isResumed || request.LostMembers.Contains(peer.Url.Host);
+        return new(peer, found == OldHostState.Silent && isDeclared ? OldHostState.Gone : found)
+        {
+            Quorum = answer is { HasQuorum: true } ? answer.Members : null,
+        };
+    }
+
+    // Only a topology has SSH settings that the operator has chosen for the host.
+    private async Task<InspectedHost?> LogInAsync(OldPeer peer, CancellationToken cancellationToken)
+    {
+        if (peer.Member is not { } old)
+        {
+            return null;
+        }
+
+        EtcdMember byAddress = old with { Name = old.Address };
+        InspectedHost? host = await context.Hosts.TryQueryAsync(byAddress, InspectedHost.Query(Original, old), LoginTimeout, cancellationToken);
+        await context.Hosts.CloseAsync(byAddress);
+        return host;
+    }
+
+    // The peer has the cluster's CA, but clusters can share one.
+    private OldHostState StateOf(PeerAnswer answer, OldPeer peer)
+    {
+        bool hasKnownId = Cluster.ClusterIds.Contains(answer.Health.ClusterId) || peer.Ids.Contains(answer.Health.MemberId);
+        bool listsPlannedHost = answer.Members.Any(entry => entry.Host is { } host && OldPeers.IsInTopology(context.Topology, host));
+        if (!hasKnownId && !listsPlannedHost && Cluster.Owns(new(answer.Uid)) == Ownership.Foreign)
+        {
+            return OldHostState.Gone;
+        }
+
+        // A member that has left can never regain a quorum.
+        if (!answer.HasQuorum && peer.HasLeft)
+        {
+            return OldHostState.Gone;
+        }
+
+        return hasKnownId || listsPlannedHost || peer.Member is not null || answer.Members is [{ HasDefaultUrl: true }]
+            ? OldHostState.Running
+            : Unknown(peer);
+    }
+
+    // etcd serves no clients until its first quorum, but its peer port shows its CA.
+    private OldHostState StateOf(PlacedCertificate? presented, OldPeer peer)
+    {
+        if (presented?.Document is null || Cas.Length == 0 || Original.Members.Any(member => member.HasSeparatePeerCa(Original)))
+        {
+            return Unknown(peer);
+        }
+
+        bool hasOwnCa = Cas.Any(ca => CertificateChain.Verify(presented.Documents, ca.Documents, context.Clock.GetUtcNow()).Ca is not null);
+        if (!hasOwnCa || peer.HasLeft)
+        {
+            return OldHostState.Gone;
+        }
+
+        return peer.MayBeSilent ? OldHostState.Silent : OldHostState.Running;
+    }
+
+    private static OldHostState Unknown(OldPeer peer) => peer.MayBeSilent ? OldHostState.Gone : OldHostState.Silent;
+
+    private OldHostState StateOf(InspectedHost host, EtcdMember old)
+    {
+        Ownership owner = OwnerOf(host);
+        if (!host.Etcd.MayRun || owner == Ownership.Foreign)
+        {
+            return OldHostState.Gone;
+        }
+
+        if (owner == Ownership.Ours || HasToken(host))
+        {
+            return host.ClusterId is null ? OldHostState.Empty : OldHostState.Running;
+        }
+
+        if (host.Etcd.Settings?["name"] != old.Name)
+        {
+            return OldHostState.Gone;
+        }
+
+        // The operator must decide about a member that only has the same name. One with data and another CA cannot serve the clients.
+        if (host.ClusterId is not null && (Cluster.Cas.Count == 0 || Cluster.Cas.Intersect(host.Identity.Cas).Any()))
+        {
+            return OldHostState.Running;
+        }
+
+        context.Events.Warning($"The old host {old.Address} has an etcd member named {old}, but no record of this cluster. It is left "
+            + "as it is. If that member belongs to this cluster, shut down its host before you restore.");
+        return OldHostState.Gone;
+    }
+
+    // A cluster that has got a new UID since the topology was written still serves the same clients.
+    private Ownership OwnerOf(InspectedHost host)
+        => Cluster.Owns(host.Identity) is var owner && owner == Ownership.Foreign && Cluster.HasSameIdAndCa(host.Identity) ? Ownership.Unknown : owner;
+
+    private bool HasToken(InspectedHost host) => EtcdIds.AreUnique(Original) && host.Etcd.Settings is { } settings
+        && settings["name"] == host.Member.Name && settings[MemberArguments.InitialClusterToken] == Original.InitialClusterToken;
+}

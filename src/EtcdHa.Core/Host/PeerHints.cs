@@ -1,0 +1,46 @@
+using System.Globalization;
+using System.Net;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host;
+
+/// <summary>The addresses at which a host's files and connections suggest other members. Only asking there can confirm one.</summary>
+/// <param name="Connected">The hosts that connect to the peer port.</param>
+/// <param name="Named">The hosts in peer URLs in the data files, the control plane endpoint, and the nodes with an etcd pod.</param>
+internal sealed record PeerHints(IReadOnlyList<string> Connected, IReadOnlyList<string> Named)
+{
+    /// <summary>Longer than the limits within the script.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    private const int MaxHints = 32;
+
+    public static PeerHints None { get; } = new([], []);
+
+    public IEnumerable<string> All => Connected.Union(Named);
+
+    /// <param name="readsData">Whether to also search the data files, which takes several seconds for a large database.</param>
+    public static HostQuery<PeerHints> Query(string dataDirectory, int peerPort, bool readsData) => new(
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"port={peerPort} data={PosixShell.Quote(dataDirectory)} reads_data={(readsData ? "yes" : "''")}\n")
+            + ShellScript.Load("peer-hints.sh"),
+        answer => new(
+            Usable(answer.Values("socket").Select(AddressOfSocket).Concat(answer.Values("connected").Select(Address))),
+            Usable(answer.Values("node").Select(Address).Concat(answer.Values("url").Select(url => MemberUrl.Parse(url)?.Host)))));
+
+    private static string[] Usable(IEnumerable<string?> hosts) =>
+    [
+        .. hosts.OfType<string>().Where(host => Uri.CheckHostName(host) != UriHostNameType.Unknown && !MemberUrl.IsLocalHost(host))
+            .Distinct().Take(MaxHints),
+    ];
+
+    private static string? Address(string text) => IPAddress.TryParse(text, out IPAddress? address) ? Text(address) : null;
+
+    // /proc/net/tcp prints an address as little-endian words of 32 bits.
+    private static string? AddressOfSocket(string hex) => hex.Length is 8 or 32 && hex.All(char.IsAsciiHexDigit)
+        ? Text(new([.. Convert.FromHexString(hex).Chunk(4).SelectMany(word => Enumerable.Reverse(word))]))
+        : null;
+
+    private static string Text(IPAddress address) => (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
+}

@@ -1,0 +1,24 @@
+# Prints addresses at which other members may run. Needs $port (the peer port), $data (the data directory) and $reads_data.
+
+# A peer keeps connecting to a member that is down, or that has another cluster ID.
+hex_port=$(printf '%04X' "$port")
+cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -n "s/^ *[0-9]*: [0-9A-F]*:$hex_port \([0-9A-F]*\):.*/socket|\1/p" | sort -u | head -n 32
+{ cat /proc/net/nf_conntrack || timeout 5 conntrack -L -p tcp --dport "$port"; } 2>/dev/null \
+    | sed -n "s/.* src=\([^ ]*\) dst=[^ ]* sport=[0-9]* dport=$port .*/connected|\1/p" | sort -u | head -n 32
+[ -n "$reads_data" ] || exit 0
+
+# Peer URLs are plain text, so they are also found in a damaged file, and in the copies that kubeadm and people make.
+timeout 20 cat -- "$data"*/member*/snap/*.snap "$data"*/member*/wal/*.wal "$data"*/member*/snap/db \
+    /etc/kubernetes/tmp/kubeadm-backup-etcd-*/etcd/member/snap/*.snap 2>/dev/null \
+    | LC_ALL=C tr -s '\000' '\n' | LC_ALL=C grep -aoE "https?://[][A-Za-z0-9.:-]+:$port" \
+    | sort | uniq -c | sort -rn | head -n 32 | sed 's/^ *[0-9]* /url|/'
+
+# The other API servers know all nodes. A load balancer may first choose this node's, which is down.
+sed -n 's/^ *server: *\(https:[^ ]*\).*/url|\1/p' /etc/kubernetes/admin.conf /etc/kubernetes/kubelet.conf 2>/dev/null || :
+if [ -r /etc/kubernetes/admin.conf ] && command -v kubectl >/dev/null; then
+    for _ in 1 2; do
+        pods=$(timeout 4 kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw \
+            '/api/v1/namespaces/kube-system/pods?labelSelector=component%3Detcd' 2>/dev/null) && break
+    done
+    printf '%s\n' "$pods" | grep -o '"hostIP":"[^"]*' | sed 's/.*"/node|/' | head -n 32
+fi
