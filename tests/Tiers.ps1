@@ -72,6 +72,7 @@ $soakFolders = [ordered] @{
     kubernetes    = '.', 'Migration'
     runbooks      = 'Runbooks'
     recovery      = 'Membership', 'Restore', 'Backup'
+    rescue        = 'Rescue'
     operations    = 'Certificates', 'CaRotation', 'Upgrade', 'Maintenance', 'ControlPlane'
     safety        = 'Cluster', 'Status', 'Configuration'
     install       = 'Install', 'Import', 'Preflight', 'Transport', 'Staging', 'Uninstall'
@@ -146,6 +147,17 @@ $needs = $tiers.Soak.interruptions.Needs
 $tiers.Soak.Remove('interruptions')
 $tiers.Soak.interruptions1 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[0..3] } }
 $tiers.Soak.interruptions2 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[4..7] } }
+
+# The rescue test is one method, so each of four jobs runs it with a share of its rows.
+$tiers.Soak.rescue.Needs = 'lab'
+$tiers.Soak.rescue.Jobs = {
+    foreach ($share in 1..4) {
+        $job = New-SoakJob rescue -JobCount 1
+        $job.Name = "rescue-$share"
+        $job.Command = 'env', "ETCDHA_RESCUE_SHARE=$share/4" + $job.Command
+        $job
+    }
+}
 
 # The series of random sequences starts new seeds for this long.
 if ($Task -eq 'Soak') { $env:ETCDHA_SEQUENCE_MINUTES ??= '20' }

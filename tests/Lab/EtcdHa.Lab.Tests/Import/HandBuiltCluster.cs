@@ -32,14 +32,12 @@ internal sealed class HandBuiltCluster
         cat /etc/systemd/system/kubelet.service.d/*
         """;
 
-    private readonly string _root;
-
     public HandBuiltCluster(OwnClusters clusters)
     {
-        _root = clusters.Reset();
+        Root = clusters.Reset();
 
         // The guide's steps leave no UID on the hosts or in etcd, as with a cluster that another tool has built.
-        using (var builder = OperatorFolder.Create(_root + "/builder", imageTag: OldVersion + "-0"))
+        using (var builder = OperatorFolder.Create(Root + "/builder", imageTag: OldVersion + "-0"))
         {
             builder.Succeed(OperatorFolder.GuideSteps);
         }
@@ -47,16 +45,19 @@ internal sealed class HandBuiltCluster
         Hosts[0].Ctl("ctl put kept yes");
     }
 
+    /// <summary>The parent of the workstation's folders.</summary>
+    public string Root { get; }
+
     public IReadOnlyList<LabHost> Hosts { get; } = LabEnvironment.Hosts();
 
-    public OperatorFolder Import(string options = "-IncludeCaKey") => OperatorFolder.Import(_root + "/operator", options);
+    public OperatorFolder Import(string options = "-IncludeCaKey") => OperatorFolder.Import(Root + "/operator", options);
 
     /// <summary>Puts the CA key on every host as <c>/run/ca.key</c>, beside <c>/run/ca.crt</c>.</summary>
     public void ShareCa()
     {
         foreach (string file in new[] { "ca.crt", "ca.key" })
         {
-            string pem = File.ReadAllText($"{_root}/builder/etcd-staging/pki/etcd/{file}");
+            string pem = File.ReadAllText($"{Root}/builder/etcd-staging/pki/etcd/{file}");
             Parallel.ForEach(Hosts, host => host.Write("/run/" + file, pem));
         }
     }
@@ -74,6 +75,13 @@ internal sealed class HandBuiltCluster
     {
         Stop($"{script}\nmv $m {MemberData.Manifest}");
         Parallel.ForEach(Hosts, host => host.Settle());
+    }
+
+    /// <summary>Copies etcdctl and etcdutl from the static pods to the hosts. Disposing the result removes them.</summary>
+    public IDisposable InstallTools()
+    {
+        Parallel.ForEach(Hosts, host => host.Root("cp /proc/$(pgrep -x etcd)/root/usr/local/bin/etcd[cu]tl /usr/local/bin"));
+        return new InjectedFault(() => Parallel.ForEach(Hosts, host => host.Root("rm -f /usr/local/bin/etcdctl /usr/local/bin/etcdutl")));
     }
 
     /// <summary>Replaces the static pods with the systemd service etcd-member. Disposing the result removes the services.</summary>

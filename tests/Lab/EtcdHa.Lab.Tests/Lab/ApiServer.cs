@@ -10,6 +10,8 @@ internal static class ApiServer
 
     public const string RemovePrograms = "rm -rf /usr/local/bin/kube-apiserver /usr/local/bin/kubectl /run/apiserver* /run/configmap.*";
 
+    private const string ReadyCheck = "curl -ksS https://127.0.0.1:6443/readyz | grep -q ok && pgrep -x kube-apiserver";
+
     private const string Program = """
         #!/bin/sh
         for argument; do
@@ -53,9 +55,10 @@ internal static class ApiServer
     /// <summary>Starts the API server on a member's host, with that member as its etcd.</summary>
     public static IDisposable Run(LabHost host) => Run(host, $"https://{host.Address}:2379");
 
+    public static bool IsReady(LabHost host) => host.TryRoot(ReadyCheck).ExitCode == 0;
+
     /// <summary>Returns the process ID. Fails unless the API server is ready.</summary>
-    public static string ReadyProcess(LabHost host)
-        => host.Root("curl -ksS https://127.0.0.1:6443/readyz | grep -q ok && pgrep -x kube-apiserver");
+    public static string ReadyProcess(LabHost host) => host.Root(ReadyCheck);
 
     /// <summary>
     /// Starts the API server with the given <c>--etcd-servers</c>, and waits until it is ready. Disposing the result removes it.

@@ -22,6 +22,9 @@ public static class LabEnvironment
 
     internal static string SshConfig => Variable("ETCDHA_LAB_SSH_CONFIG");
 
+    /// <summary>The etcdctl of the lab's newest etcd, which runs on this machine.</summary>
+    internal static string EtcdctlProgram => Variable("ETCDHA_TEST_NEWEST_ETCD") + "ctl";
+
     /// <summary>nspawn or uml.</summary>
     internal static string Driver => Variable("ETCDHA_LAB_DRIVER");
 

@@ -80,15 +80,22 @@ internal sealed class OperatorFolder : IDisposable
     /// <param name="options">More parameters of Import-EtcdCluster.</param>
     public static OperatorFolder Import(string path, string options = "-IncludeCaKey")
     {
-        Directory.CreateDirectory(path);
-        var folder = new OperatorFolder(path);
-        folder.ImportWarnings = string.Join('\n', folder.Succeed($"""
-            $first = New-EtcdSshTarget ubuntu@{LabEnvironment.Hosts()[0].Address} -ConnectTimeout 5 `
-                -IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}'
-            Import-EtcdCluster $first -Name prod {options} | Export-EtcdTopology ./etcd.yaml
-            """).Warnings);
+        OperatorFolder folder = Empty(path);
+        string import = $"Import-EtcdCluster {SshTarget(LabEnvironment.Hosts()[0])} -Name prod {options} | Export-EtcdTopology ./etcd.yaml";
+        folder.ImportWarnings = string.Join('\n', folder.Succeed(import).Warnings);
         return folder;
     }
+
+    /// <summary>Creates a folder without a topology.</summary>
+    public static OperatorFolder Empty(string path)
+    {
+        Directory.CreateDirectory(path);
+        return new(path);
+    }
+
+    /// <summary>Returns a PowerShell expression for the SSH target of a host.</summary>
+    public static string SshTarget(LabHost host) => $"(New-EtcdSshTarget ubuntu@{host.Address} -ConnectTimeout 5 "
+        + $"-IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}')";
 
     /// <summary>A colleague's copy of this folder, as it is now.</summary>
     public OperatorFolder Copy(string suffix)

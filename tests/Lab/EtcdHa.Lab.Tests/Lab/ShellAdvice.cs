@@ -1,8 +1,53 @@
 namespace EtcdHa.Lab.Tests.Lab;
 
-/// <summary>Reads the shell commands that the module advises an operator to run on a host.</summary>
+/// <summary>Reads and runs the shell commands that the module advises an operator to run on a host.</summary>
 internal static class ShellAdvice
 {
-    public static string[] CommandsIn(string advice)
-        => [.. advice.Split('\n', StringSplitOptions.TrimEntries).Where(line => line.StartsWith("sudo ", StringComparison.Ordinal))];
+    public static string[] CommandsIn(string advice) => [.. advice.Split('\n', StringSplitOptions.TrimEntries).Where(IsCommand)];
+
+    /// <summary>The lab has no kubeadm. The manifest that was moved aside last stands for the one that kubeadm would create.</summary>
+    public static string WithoutKubeadm(string command) => command == "sudo kubeadm init phase etcd local"
+        ? $"mv \"$(ls /etc/kubernetes/etcd.yaml.*Z | tail -n 1)\" {MemberData.Manifest}"
+        : command;
+
+    /// <summary>Runs each command on the hosts that the sentence above it names, or on all hosts if that sentence names none.</summary>
+    public static void Follow(string advice, IReadOnlyList<LabHost> hosts)
+    {
+        foreach (Line line in Read(advice, hosts).Where(line => line.IsCommand))
+        {
+            foreach (LabHost host in line.Hosts.Count > 0 ? line.Hosts : hosts)
+            {
+                host.Root(line.Text);
+            }
+        }
+    }
+
+    /// <summary>Returns the commands and the lines of prose, in order.</summary>
+    public static IEnumerable<Line> Read(string advice, IReadOnlyList<LabHost> hosts)
+    {
+        string prose = "";
+        LabHost[] named = [];
+        foreach (string text in advice.Split('\n', StringSplitOptions.TrimEntries))
+        {
+            if (IsCommand(text))
+            {
+                prose = "";
+            }
+            else
+            {
+                prose += " " + text;
+                string sentence = prose.Split(". ")[^1];
+                named = [.. hosts.Where(host => sentence.Contains(host.Name, StringComparison.Ordinal))];
+            }
+
+            yield return new(text, IsCommand(text), named);
+        }
+    }
+
+    private static bool IsCommand(string line) => line.StartsWith("sudo ", StringComparison.Ordinal);
+
+    /// <param name="Text">The line, without its indentation.</param>
+    /// <param name="IsCommand">False for prose.</param>
+    /// <param name="Hosts">The hosts that the latest sentence names.</param>
+    public sealed record Line(string Text, bool IsCommand, IReadOnlyList<LabHost> Hosts);
 }

@@ -10,9 +10,7 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
     public void A_service_is_backed_up_loses_a_dead_member_and_is_restored_with_the_printed_commands()
     {
         var cluster = new HandBuiltCluster(clusters);
-        using IDisposable tools = new InjectedFault(
-            () => Parallel.ForEach(cluster.Hosts, host => host.Root("rm -f /usr/local/bin/etcdctl /usr/local/bin/etcdutl")));
-        Parallel.ForEach(cluster.Hosts, host => host.Root("cp /proc/$(pgrep -x etcd)/root/usr/local/bin/etcd[cu]tl /usr/local/bin"));
+        using IDisposable tools = cluster.InstallTools();
         using IDisposable units = cluster.RunAsService();
         using OperatorFolder folder = cluster.Import("");
 
@@ -34,7 +32,7 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
         string instructions = refusal.ErrorDetails.RecommendedAction;
         string snapshot = Convert.ToBase64String(File.ReadAllBytes(backup.Path));
         Parallel.ForEach(left, host => host.Root($"echo {snapshot} | base64 -d > /var/tmp/snapshot.db"));
-        Follow(instructions, left);
+        ShellAdvice.Follow(instructions, left);
 
         Assert.All(left, host => Assert.Equal("yes", host.Root($"until {Client(host)} get kept --print-value-only; do sleep 0.5; done")));
         folder.Succeed("T | Import-EtcdCluster -Refresh | Test-EtcdClusterHealth -Wait -Timeout 30");
@@ -59,7 +57,7 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
         string[] files = [.. instructions.Split(' ', '\n').Where(word => word.EndsWith(".crt", StringComparison.Ordinal)).Distinct()];
         Assert.Equal(["/etc/etcd/server.crt", "/etc/etcd/peer.crt"], files);
         Parallel.ForEach(cluster.Hosts, host => host.Root(string.Concat(files.Select(file => Issue(host, file, 30)))));
-        Follow(instructions, [.. cluster.Hosts]);
+        ShellAdvice.Follow(instructions, [.. cluster.Hosts]);
 
         folder.Succeed("T | Import-EtcdCluster -Refresh | Test-EtcdClusterHealth -Wait -Timeout 60");
     }
@@ -69,27 +67,4 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
 
     private static string Client(LabHost host) => $"etcdctl --endpoints https://{host.Address}:2379 --cacert /etc/etcd/ca.crt "
         + "--cert /etc/etcd/peer.crt --key /etc/etcd/peer.key";
-
-    // Runs each command on the hosts that the sentence above it names, or on all hosts if that sentence names none.
-    private static void Follow(string instructions, LabHost[] hosts)
-    {
-        string prose = "";
-        LabHost[] named = [];
-        foreach (string line in instructions.Split('\n', StringSplitOptions.TrimEntries))
-        {
-            if (!line.StartsWith("sudo ", StringComparison.Ordinal))
-            {
-                prose += " " + line;
-                string sentence = prose.Split(". ")[^1];
-                named = [.. hosts.Where(host => sentence.Contains(host.Name, StringComparison.Ordinal))];
-                continue;
-            }
-
-            prose = "";
-            foreach (LabHost host in named.Length > 0 ? named : hosts)
-            {
-                host.Root(line);
-            }
-        }
-    }
 }

@@ -46,11 +46,6 @@ internal sealed class Advice(Workstation workstation)
 
 internal sealed record AdvisedAction(string Finding, string Severity, string Member, string Condition, string Command, string Evidence)
 {
-    private const string CreateManifest = "sudo kubeadm init phase etcd local";
-
-    // The lab has no kubeadm. The manifest that a command has moved aside last stands for the one that kubeadm would create.
-    private const string ReturnManifest = "mv \"$(ls /etc/kubernetes/etcd.yaml.*Z | tail -n 1)\" " + MemberData.Manifest;
-
     /// <summary>The names of the members that the action concerns.</summary>
     public IReadOnlyList<string> Targets { get; init; } = [];
 
@@ -61,7 +56,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
     {
         get
         {
-            string[] lines = [.. ShellAdvice.CommandsIn(Evidence).Select(line => line == CreateManifest ? ReturnManifest : line)];
+            string[] lines = [.. ShellAdvice.CommandsIn(Evidence).Select(ShellAdvice.WithoutKubeadm)];
             bool needsKubernetes = lines.Any(
                 line => line.Contains("kubeadm ", StringComparison.Ordinal) || line.Contains("kubectl ", StringComparison.Ordinal));
             return needsKubernetes || Targets.Count == 0 ? [] : lines;
