@@ -10,7 +10,7 @@ internal static class ShellAdvice
         ? $"mv \"$(ls /etc/kubernetes/etcd.yaml.*Z | tail -n 1)\" {MemberData.Manifest}"
         : command;
 
-    /// <summary>Runs each command on the hosts that the sentence above it names, or on all hosts if that sentence names none.</summary>
+    /// <summary>Runs each command on the hosts that the prose above it names last, or on all hosts if that prose names none.</summary>
     public static void Follow(string advice, IReadOnlyList<LabHost> hosts)
     {
         foreach (Line line in Read(advice, hosts).Where(line => line.IsCommand))
@@ -36,18 +36,19 @@ internal static class ShellAdvice
             else
             {
                 prose += " " + text;
-                string sentence = prose.Split(". ")[^1];
-                named = [.. hosts.Where(host => sentence.Contains(host.Name, StringComparison.Ordinal))];
+                named = prose.Split(". ").Select(NamedIn).LastOrDefault(found => found.Length > 0) ?? [];
             }
 
             yield return new(text, IsCommand(text), named);
         }
+
+        LabHost[] NamedIn(string sentence) => [.. hosts.Where(host => sentence.Contains(host.Name, StringComparison.Ordinal))];
     }
 
     private static bool IsCommand(string line) => line.StartsWith("sudo ", StringComparison.Ordinal);
 
     /// <param name="Text">The line, without its indentation.</param>
     /// <param name="IsCommand">False for prose.</param>
-    /// <param name="Hosts">The hosts that the latest sentence names.</param>
+    /// <param name="Hosts">The hosts in the last sentence that names any, since the previous group of commands.</param>
     public sealed record Line(string Text, bool IsCommand, IReadOnlyList<LabHost> Hosts);
 }

@@ -1,12 +1,10 @@
 using System.Diagnostics;
-using System.Management.Automation;
-using System.Text.RegularExpressions;
 using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Rescue;
 
 /// <summary>What happens before the operator arrives: writes, a snapshot, more writes, and the fault.</summary>
-internal sealed partial class Incident(RescueCase row, RescueCluster cluster, Witness witness)
+internal sealed class Incident(RescueCase row, RescueCluster cluster, Witness witness)
 {
     public static IReadOnlyList<string> EarlierKeys { get; } = [.. Enumerable.Range(1, 5).Select(number => $"earlier-{number}")];
 
@@ -30,9 +28,6 @@ internal sealed partial class Incident(RescueCase row, RescueCluster cluster, Wi
         witness.Write(cluster.Hosts[0], LaterKeys);
         Inject();
     }
-
-    [GeneratedRegex("-SourceCluster '?[0-9a-f]{8,}'?", RegexOptions.None, 1000)]
-    private static partial Regex SourceClusterArgument();
 
     private void Inject()
     {
@@ -103,15 +98,19 @@ internal sealed partial class Incident(RescueCase row, RescueCluster cluster, Wi
     private void KillRestore()
     {
         using var colleague = OperatorFolder.Import(cluster.Root + "/colleague", "");
-        string restore = $"T | Restore-EtcdCluster -SnapshotPath '{Snapshot}' -ClusterName prod -Rollback";
 
-        // A snapshot of etcdctl has no UID. The refusal shows the name that confirms its cluster.
-        ErrorRecord refusal = colleague.Run(restore + " -WhatIf").Errors[0];
-        string confirmation = SourceClusterArgument().Match($"{refusal} {refusal.ErrorDetails.RecommendedAction}").Value;
+        // A snapshot of etcdctl has no UID. If the restore asks for a confirmation, the refusal shows the name of the snapshot's cluster.
         using Process process = colleague.Start($$"""
-            {{restore}} {{confirmation}} -Verbose 4>&1 |
-                Where-Object { "$_" -like '*stop-cluster: Completed*' } |
-                ForEach-Object { [Diagnostics.Process]::GetCurrentProcess().Kill() }
+            function Restore([hashtable] $More) {
+                T | Restore-EtcdCluster -SnapshotPath '{{Snapshot}}' -ClusterName prod -Rollback @More -ErrorAction Stop -Verbose 4>&1 |
+                    Where-Object { "$_" -like '*stop-cluster: Completed*' } |
+                    ForEach-Object { [Diagnostics.Process]::GetCurrentProcess().Kill() }
+            }
+            try { Restore @{} }
+            catch {
+                if ($_.ErrorDetails.RecommendedAction -notmatch '-SourceCluster \W?(\w+)') { throw }
+                Restore @{ SourceCluster = $Matches[1] }
+            }
             """);
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> errors = process.StandardError.ReadToEndAsync();

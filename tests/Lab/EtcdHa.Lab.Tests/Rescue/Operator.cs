@@ -60,7 +60,7 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
         }
         else if (step.HasShellCommands)
         {
-            return FollowInstructions(step);
+            return FollowInstructions(step, topology);
         }
         else
         {
@@ -110,12 +110,13 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
         }
     }
 
-    private ErrorRecord? FollowInstructions(AdvisedStep step)
+    private ErrorRecord? FollowInstructions(AdvisedStep step, EtcdTopology topology)
     {
+        LabHost[] known = [.. cluster.Hosts.Where(host => topology.Members.Any(member => member.Address == host.Address))];
         string output = "";
         foreach (ShellAdvice.Line line in ShellAdvice.Read(step.Action.Description, cluster.Hosts))
         {
-            LabHost[] hosts = [.. cluster.Live.Where(host => line.Hosts.Count == 0 || line.Hosts.Contains(host))];
+            LabHost[] hosts = [.. cluster.Live.Intersect(line.Hosts.Count > 0 ? line.Hosts : known)];
             if (line.IsCommand)
             {
                 output = RunOnHosts(hosts, ShellAdvice.WithoutKubeadm(line.Text));
