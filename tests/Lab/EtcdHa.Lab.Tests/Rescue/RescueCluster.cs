@@ -119,9 +119,10 @@ internal sealed class RescueCluster(RescueCase row) : IDisposable
         _cleanUp.Push(cluster.RunAsService());
 
         // Real units wait between restarts. Without that, systemd soon refuses to start a crashing etcd.
+        // An etcd without a quorum can hang when it is stopped, and systemd would wait 90 s before it kills that etcd.
         Parallel.ForEach(Hosts, host => host.Root($"""
             rm -rf /var/lib/etcdha
-            sed -i '/^Restart=/a RestartSec=5' /etc/systemd/system/{Unit}.service
+            sed -i -e '/^Restart=/a RestartSec=5' -e '/^Restart=/a TimeoutStopSec=10' /etc/systemd/system/{Unit}.service
             systemctl daemon-reload
             """));
     }

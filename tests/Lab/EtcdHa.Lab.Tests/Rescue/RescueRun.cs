@@ -86,7 +86,9 @@ internal sealed partial class RescueRun(RescueCase row, GroundTruth truth, Opera
         judge.RequireNoSplit(step, clustersBefore);
         if (error is not null)
         {
-            Assert.True(error.Exception is EtcdHaException { Operation: not null }, $"An advised command was refused: {error}");
+            bool hasStarted = error.Exception is EtcdHaException { Operation: not null }
+                && !error.ToString().Contains("Nothing was changed", StringComparison.Ordinal);
+            Assert.True(hasStarted, $"An advised command was refused: {error}");
 
             // The module may try to start a member before it knows that the data is damaged.
             bool hasFallback = Applicable(status, hasWaited: true).Any(other => other.IsLastResort && other.Text != step.Text);
