@@ -36,6 +36,9 @@ internal sealed record FakeHealth : IEtcdClusterClient
     /// <summary>etcd's member list; null for the members of the topology.</summary>
     public IReadOnlyList<EtcdClusterMember>? Members { get; set; }
 
+    /// <summary>Changes the member list that one member returns.</summary>
+    public Func<EtcdMember, IReadOnlyList<EtcdClusterMember>, IReadOnlyList<EtcdClusterMember>> EditList { get; init; } = (_, list) => list;
+
     /// <summary>Handles a membership change.</summary>
     public Action<MemberChange> Change { get; set; } = _ => throw new NotSupportedException();
 
@@ -66,10 +69,10 @@ internal sealed record FakeHealth : IEtcdClusterClient
 
     public Task<IReadOnlyList<EtcdClusterMember>?> MembersAsync(
         EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
-        => Task.FromResult<IReadOnlyList<EtcdClusterMember>?>(
-            Members
-            ?? [.. topology.Members.Select(
-                (m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(topology)], [m.ClientUrl(topology)], IsLearner: false))]);
+        => Task.FromResult<IReadOnlyList<EtcdClusterMember>?>(EditList(
+            member,
+            Members ?? [.. topology.Members.Select(
+                (m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(topology)], [m.ClientUrl(topology)], IsLearner: false))]));
 
     public Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken)
     {

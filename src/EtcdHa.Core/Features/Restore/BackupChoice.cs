@@ -28,9 +28,12 @@ internal sealed record BackupChoice(string ClusterName, Func<string, string> Com
 
     /// <exception cref="EtcdStagingException"><c>RestoreBackupNotFound</c>, <c>RestoreBackupAmbiguous</c>,
     /// <c>RestoreTimelineAmbiguous</c>.</exception>
-    public string BestIn(string folder)
+    public string BestIn(string folder) => BestIn(folder, BackupFiles.FindIn(folder));
+
+    /// <param name="all">The backups in the folder.</param>
+    /// <inheritdoc cref="BestIn(string)" path="/exception"/>
+    public string BestIn(string folder, IReadOnlyList<EtcdBackup> all)
     {
-        IReadOnlyList<EtcdBackup> all = BackupFiles.FindIn(folder);
         EtcdBackup[] backups = OfCluster(folder, [.. all.Where(backup => backup.IsVerified)]);
         string cluster = ClusterIdentity.Of(backups[0]).Name;
 

@@ -105,6 +105,32 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         void Repair() => folder.Succeed("T | Stop-EtcdMember -Member infra2; T | Repair-EtcdMember -Member infra2");
     }
 
+    [LabFact]
+    public void The_backup_of_a_rehearsal_with_the_same_UID_is_only_a_note_in_production()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        string root = clusters.Reset();
+        using var prod = OperatorFolder.Build(root + "/prod", $"infra0={hosts[0].Address}");
+        prod.Succeed("T | Backup-EtcdCluster ../backups");
+        using (Faults.WithoutRoute(hosts[0]))
+        using (Faults.WithoutEtcdPorts(hosts[0]))
+        {
+            using var rehearsal = OperatorFolder.Empty(root + "/rehearsal");
+            string rebuild = $"Restore-EtcdCluster -SnapshotPath ../backups -ClusterName prod -Address infra0={hosts[1].Address}";
+            Assert.Equal("RestorePeerSilent", rehearsal.ErrorOf(rebuild));
+            rehearsal.Succeed($"{rebuild} -LostMember {hosts[0].Address}; T | Backup-EtcdCluster ../backups");
+        }
+
+        hosts[0].Ctl("ctl put kept yes");
+        prod.Succeed("T | Backup-EtcdCluster ../backups; Remove-EtcdBackup ../backups -KeepLast 1");
+        EtcdClusterStatus status = Status(prod, "-BackupPath ../backups");
+        prod.Succeed("T | Restore-EtcdCluster -SnapshotPath ../backups -ClusterName prod -Rollback");
+
+        Assert.Contains(status.Findings, f => f is { Id: EtcdFindingId.BackupOfCopy, IsProblem: false });
+        Assert.DoesNotContain(status.Findings, f => f.Id == EtcdFindingId.ClusterDataLost);
+        Assert.Equal("yes", hosts[0].Kept());
+    }
+
     // Shortened from seed 729820129 of the sequence test.
     [LabFact]
     public void After_an_empty_bootstrap_the_advice_restores_from_a_survivor_that_is_not_in_the_member_list()

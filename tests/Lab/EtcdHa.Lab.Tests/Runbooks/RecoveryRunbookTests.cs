@@ -62,7 +62,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
 
         MemberData.StartEmpty(Members);
         runbook.RunToEnd();
-        Assert.Equal("RestoreSourceForeign", ErrorOf($"Import-EtcdTopology ./etcd.yaml | {Restore} -Rollback"));
+        Assert.Single(Succeed("@(Get-EtcdBackup ./backups).ClusterUid + (Import-EtcdTopology ./etcd.yaml).ClusterUid | Get-Unique").Output);
     }
 
     [LabFact]

@@ -95,6 +95,41 @@ public sealed class StackedRunbookTests : IDisposable
         Succeed("Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh | Test-EtcdClusterHealth -Wait");
     }
 
+    [LabFact]
+    public void An_import_from_the_damaged_first_node_ends_with_a_repair_and_the_same_objects_on_every_node()
+    {
+        Build();
+        string snapshot = First.Root("""
+            cd /etc/kubernetes/pki/etcd
+            crictl exec $(crictl ps -q --name '^etcd$') etcdctl --cacert $PWD/ca.crt --cert $PWD/peer.crt --key $PWD/peer.key \
+                snapshot save /var/lib/etcd/night.db >&2
+            base64 -w0 /var/lib/etcd/night.db
+            """);
+        Succeed($"$null = New-Item backups -Type Directory; Set-Content backups/night.db ([Convert]::FromBase64String('{snapshot}')) -AsByteStream");
+        First.Kubectl("create configmap later");
+        First.Root($"{DamageDatabase}; kill -KILL $(pgrep -x etcd)");
+        First.Root("until grep -qs panic /var/log/pods/kube-system_etcd-*/etcd/*.log; do sleep 1; done", timeoutSec: 180);
+        _nodes[1].Kubectl("create configmap last");
+
+        Succeed(Import);
+        EtcdAction step = NextStep();
+        if (step.Condition == EtcdActionCondition.OtherMemberExists)
+        {
+            Succeed(step.Command.Replace("<other node>", $"ubuntu@{_nodes[1].Address}", StringComparison.Ordinal));
+            step = NextStep();
+        }
+
+        Assert.Equal("Repair-EtcdMember", step.Cmdlet);
+        Succeed($"{step.Command} -Confirm:$false");
+
+        First.Root($"until curl -fsk https://{First.Address}:6443/readyz; do sleep 1; done", timeoutSec: 300);
+        string objects = Assert.Single(_nodes[..3].Select(node => node.Kubectl("get configmap kept later last -o yaml")).Distinct());
+        Assert.Contains("name: last", objects, StringComparison.Ordinal);
+
+        EtcdAction NextStep() => _workstation.Session.Run("Get-EtcdCluster ./etcd.yaml -BackupPath ./backups", TimeSpan.FromMinutes(2))
+            .As<EtcdClusterStatus>().Single().NextSteps[0];
+    }
+
     // https://github.com/kubernetes/kubeadm/issues/338
     [LabFact]
     public void A_single_node_gets_a_new_address_with_the_printed_commands()

@@ -1,0 +1,80 @@
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Tests.Engine;
+using static EtcdHa.EtcdActionCondition;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>The first member leads a cluster of its own. Its member list has no other member.</summary>
+public sealed class SplitTests
+{
+    private static readonly ClusterFacts Healthy = ModelFacts.Of(new([ModelHost.Healthy, ModelHost.Healthy, ModelHost.Healthy]));
+
+    private static EtcdTopology Topology => Healthy.Topology;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_split_shows_both_sides_and_asks_which_to_keep(bool hasSameId)
+    {
+        ClusterFacts facts = await ObserveAsync(hasSameId ? Topology.ClusterId! : "beef", othersHaveQuorum: true);
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+
+        EtcdFinding split = Assert.Single(status.Findings, finding => finding.IsProblem);
+        Assert.Equal((EtcdFindingId.SeparateClusters, EtcdFindingSeverity.Critical), (split.Id, split.Severity));
+        Wording.Mentions(split.Evidence, "infra1, infra2 have 40 keys at revision 200", "infra0 has 3 keys at revision 900");
+        Assert.Equal(("Repair-EtcdMember", "infra0"), (split.Actions[0].Cmdlet, split.Actions[0].Members.Single()));
+        Assert.Contains("-FromMember infra0 -ClusterName prod -Rollback", split.Actions[1].Command, StringComparison.Ordinal);
+        Assert.All(status.NextSteps, step => Assert.NotEqual(None, step.Condition));
+        Assert.Equal(EtcdError.ClusterSplit, new ChangeRequest(ClusterOperation.Install, Topology.Members).Refusal(facts)?.Id);
+    }
+
+    [Fact]
+    public async Task Members_that_name_different_leaders_during_an_election_are_not_split()
+    {
+        var etcd = new FakeHealth { EditRow = row => row with { ClusterId = Topology.ClusterId, LeaderId = row.MemberId } };
+
+        Assert.False((await ObserveAsync(etcd)).IsSplit);
+    }
+
+    [Fact]
+    public async Task A_running_member_that_the_quorum_has_never_removed_is_not_replaced_without_a_question()
+    {
+        ClusterFacts facts = await ObserveAsync(Topology.ClusterId!, othersHaveQuorum: false);
+
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts).NextSteps;
+
+        Assert.Equal(Topology.Members.Skip(1), facts.Unremoved);
+        Assert.Contains("-FromMember infra1 ", steps[0].Command, StringComparison.Ordinal);
+        Assert.All(steps, step => Assert.Equal(DataIsUnwanted, step.Condition));
+    }
+
+    private static Task<ClusterFacts> ObserveAsync(string firstId, bool othersHaveQuorum) => ObserveAsync(new FakeHealth
+    {
+        EditRow = row => row.Member == Topology.Members[0]
+            ? row with { MemberId = "1", ClusterId = firstId, LeaderId = "1" }
+            : row with
+            {
+                MemberId = row.Member == Topology.Members[1] ? "2" : "3",
+                ClusterId = Topology.ClusterId,
+                LeaderId = othersHaveQuorum ? "2" : null,
+                Healthy = othersHaveQuorum,
+                HasQuorum = othersHaveQuorum,
+            },
+        EditList = (member, list) => [.. list.Select((entry, i) => entry with { Id = $"{i + 1}" }).Take(member == Topology.Members[0] ? 1 : 3)],
+    });
+
+    private static async Task<ClusterFacts> ObserveAsync(FakeHealth etcd)
+    {
+        ClusterView view =
+            await new ClusterObserver(Topology, etcd, null, TimeProvider.System).ObserveAsync([], TestContext.Current.CancellationToken);
+        return Healthy.With(view) with
+        {
+            Comparison = [],
+            Served = new Dictionary<string, ServedData> { ["infra0"] = new(900, 3), ["infra1"] = new(200, 40) },
+        };
+    }
+}

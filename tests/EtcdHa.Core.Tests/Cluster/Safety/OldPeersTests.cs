@@ -1,0 +1,78 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+namespace EtcdHa.Core.Tests.Cluster.Safety;
+
+/// <summary>A topology of one member, and a snapshot that names a second one.</summary>
+public sealed class OldPeersTests
+{
+    private const string Peer = "10.0.0.7";
+
+    private static readonly ModelHost Down = new(Role.Voter, Data.Own, Pod.Exited);
+
+    [Fact]
+    public void A_peer_that_only_the_snapshot_names_must_answer_or_be_declared_lost()
+    {
+        ClusterFacts facts = Facts(new(Role.Voter, Data.Empty, Pod.Exited));
+
+        EtcdAction restore = Assert.Single(ClusterStatus.Of(facts).NextSteps);
+
+        Assert.Equal((Peer, false), PeerOf(facts));
+        Assert.EndsWith($"-LostMember {Peer}", restore.Command, StringComparison.Ordinal);
+        Wording.Mentions(restore.Description, Peer);
+    }
+
+    [Fact]
+    public void A_peer_that_the_data_of_a_member_lists_as_removed_may_be_silent()
+        => Assert.Equal((Peer, true), PeerOf(Facts(Down, host => host with { StoredMembers = new([], ["2"]) })));
+
+    [Fact]
+    public void A_peer_that_a_healthy_cluster_no_longer_lists_may_be_silent() => Assert.Equal((Peer, true), PeerOf(Facts(ModelHost.Healthy)));
+
+    [Fact]
+    public void The_quorum_of_a_guessed_member_list_does_not_show_that_a_peer_has_left()
+    {
+        ClusterFacts facts = Facts(ModelHost.Healthy);
+
+        Assert.Equal((Peer, false), PeerOf(facts with { Topology = facts.Topology with { IsMemberListGuessed = true } }));
+    }
+
+    [Fact]
+    public void A_peer_in_the_data_of_a_member_counts_for_a_restore_from_that_member()
+    {
+        ClusterFacts facts = Facts(Down, host => host with { StoredMembers = new([MemberAt("3", "https://10.0.0.8:2380")], []) });
+
+        OldPeer peer = Assert.Single(OldPeers.Of(facts, new(facts.Topology.Members) { Survivor = "infra0" }));
+
+        Assert.Equal(("10.0.0.8", false), (peer.Url.Host, peer.MayBeSilent));
+    }
+
+    [Fact]
+    public void A_drill_a_loopback_url_and_the_snapshot_of_another_cluster_have_no_old_peers()
+    {
+        ClusterFacts facts = Facts(Down);
+        EtcdSnapshot snapshot = facts.Snapshots[0].Content;
+        EtcdSnapshot local = snapshot with { Members = [MemberAt("2", "http://localhost:2380")] };
+        EtcdSnapshot foreign = snapshot with { ClusterUid = ModelFacts.OtherUid, Members = [snapshot.Members[1]] };
+
+        Assert.Empty(OldPeers.Of(facts, Restore(facts) with { IsCopy = true }));
+        Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(local)] }, Restore(facts)));
+        Assert.Empty(OldPeers.Of(facts with { Snapshots = [new(foreign)] }, Restore(facts)));
+    }
+
+    private static EtcdSnapshotMember MemberAt(string id, string url) => new(id, "other") { PeerUrls = [url] };
+
+    private static RestoreRequest Restore(ClusterFacts facts) => new(facts.Topology.Members) { SnapshotPath = facts.Snapshots[0].Content.Path };
+
+    private static (string Host, bool MayBeSilent) PeerOf(ClusterFacts facts)
+        => OldPeers.Of(facts, Restore(facts)).Select(peer => (peer.Url.Host, peer.MayBeSilent)).Single();
+
+    private static ClusterFacts Facts(ModelHost host, Func<InspectedHost, InspectedHost>? change = null)
+    {
+        ClusterFacts facts = ModelFacts.Of(new([host]), change);
+        SavedSnapshot saved = facts.Snapshots[0];
+        EtcdSnapshot content = saved.Content with { Members = [.. saved.Content.Members, MemberAt("2", $"https://{Peer}:2380")] };
+        return facts with { Snapshots = [new(content, saved.Backup)] };
+    }
+}
