@@ -8237,7 +8237,7 @@
     </command:details>
     <maml:description>
       <maml:para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no data. The remaining options restore the cluster, either from a member's data directory or from a snapshot in -BackupPath.</maml:para>
-      <maml:para>This cmdlet changes nothing. To use an option, run the command in its Command property. An option is listed only if its command would not be refused. For example, no restore is listed while enough members have their data to regain the quorum.</maml:para>
+      <maml:para>This cmdlet changes nothing. To use an option, run the command in its Command property. An option is listed only if its command would not be refused. If enough members have their data to regain the quorum, a restore is only the last resort, and needs -Rollback.</maml:para>
       <maml:para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the restore options, the one with the newest data is listed first. A snapshot of another cluster is listed last, for information only.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery.</maml:para>
     </maml:description>
@@ -21540,12 +21540,14 @@
       <maml:para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
       <maml:para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath. Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</maml:para>
       <maml:para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed with gzip, zstd or zip.</maml:para>
+      <maml:para>The plan of a rollback counts the keys that it deletes, brings back and changes, by Kubernetes resource type. The cmdlet compares the revisions of the keys, and reads no values from the cluster. If the count fails or takes more than 30 seconds, the plan says so, and the rollback can still run. With -FromMember, that member must be running, and it is compared with one other member.</maml:para>
+      <maml:para>All members get the topology's etcd version, and the plan names each change of version. Stacked members keep their own. Stacked members, and members whose peers have a separate CA, also keep the certificates and the kubelet settings on their hosts.</maml:para>
       <maml:para>On every host, the cmdlet restores the snapshot into a new directory next to the old data, using the restore tool in the member's etcd image. When all hosts have the restored data, the cmdlet stops the old members and renames their data directories. It then starts all members with a new initial-cluster-token.</maml:para>
       <maml:para>Finally, the cmdlet verifies that the member list is correct, all members have the same data, no alarm is active, and each member accepts a write.</maml:para>
       <maml:para>With -FromMember, the cmdlet stops the surviving member and verifies a copy of that member's data on the workstation. The copy temporarily needs disk space in the staging folder.</maml:para>
       <maml:para>The cmdlet raises the etcd revision of the restored data to a 14-digit number that is based on the workstation's clock. Clients that watch etcd keys therefore never see the revision decrease, even if you restore the same snapshot twice.</maml:para>
       <maml:para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. You must restart the controller managers, schedulers and kubelets yourself. A warning shows the commands for those restarts.</maml:para>
-      <maml:para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</maml:para>
+      <maml:para>To resume an interrupted restore, run the same command again. Get-EtcdCluster shows that command, and how to abandon the restore instead. On another workstation, first import the cluster with Import-EtcdCluster.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild, about_EtcdHa_Rollback and about_EtcdHa_RestoreDrill.</maml:para>
     </maml:description>
@@ -21661,7 +21663,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -21899,7 +21912,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22126,7 +22150,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22341,7 +22376,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22567,7 +22613,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22804,7 +22861,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23019,7 +23087,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23175,7 +23254,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Rollback</maml:name>
           <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23245,7 +23324,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23412,7 +23502,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Rollback</maml:name>
           <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23459,7 +23549,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23615,7 +23716,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Rollback</maml:name>
           <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23685,7 +23786,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23899,7 +24011,18 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FinishUpgrade</maml:name>
+          <maml:description>
+            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24079,7 +24202,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Rollback</maml:name>
         <maml:description>
-          <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback.</maml:para>
+          <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24187,7 +24310,19 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowOldRevision</maml:name>
         <maml:description>
-          <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then see the revision decrease, so use this switch only if Kubernetes does not use the cluster.</maml:para>
+          <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FinishUpgrade</maml:name>
+        <maml:description>
+          <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>

@@ -206,8 +206,8 @@ internal static class QuorumFindings
             facts.AreAllAwaitingFirstQuorum
                 ? "etcd is running, but has had no quorum since it started. Check that the hosts can reach each other on the peer port, "
                     + "and read etcd's log with Get-EtcdLog. A member that was removed from the cluster does not count toward the quorum."
-                : $"The data of {Proposals.Names(members)} is enough for a quorum. Fix the problems that are listed for these members, "
-                    + "and check that their hosts can reach each other on the peer port.",
+                : $"The data of {Proposals.Names(members)} is enough for a quorum. Run Get-EtcdMember to see why these members are "
+                    + "unhealthy, and check that their hosts can reach each other on the peer port.",
             members);
     }
 

@@ -13,6 +13,8 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <param name="marked">The hosts that have the record of a restore.</param>
 internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
 {
+    private const string CannotResume = "you cannot resume";
+
     private static readonly string StartControlPlane = Shell(
         $"for file in {StoppedControlPlane.Folder}/*.yaml; do to={EtcdTopology.DefaultManifestDirectory}/${{file##*/}}; "
             + $"[ ! -e $file ] || [ -e $to ] || mv $file $to; done; rmdir {StoppedControlPlane.Folder} 2>/dev/null || :");
@@ -93,22 +95,22 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
         if (IsRestoredServing)
         {
             IEnumerable<Proposal> finish = End("Finish the restore by hand, and then restart the Kubernetes components.", []);
-            steps.AddRange([.. resume, .. finish.Select(p => resume.Length > 0 ? p.If(ProblemPersists, "you cannot resume") : p)]);
+            steps.AddRange([.. resume, .. finish.Select(p => resume.Length > 0 ? p.If(ProblemPersists, CannotResume) : p)]);
             return steps;
         }
 
-        steps.AddRange(HasStoppedCluster() ? [.. resume, .. Abandon()] : [.. Abandon(), .. resume]);
-        if (resume.Length == 0 && HoldsCluster)
+        Proposal[] others = [];
+        if (resume.Length == 0 ? HoldsCluster : UnfinishedRule.IsRestoring(Facts))
         {
-            steps.AddRange(RestoreAdvice.Of(advice));
-        }
-        else if (UnfinishedRule.IsRestoring(Facts))
-        {
-            // The snapshot may be lost. Only another restore can then bring the cluster back.
-            IEnumerable<Proposal> others = RestoreAdvice.Of(advice).Where(p => p.DataLoss.Length > 0);
-            steps.AddRange(others.Select(p => p.If(ProblemPersists, "you cannot resume")));
+            // The restore's snapshot may be lost, or another source may have newer data.
+            others = [.. RestoreAdvice.Of(advice).Where(p => resume.Length == 0 || p.DataLoss.Length > 0)];
         }
 
+        // A restore that has changed nothing may have been given up long ago, so the source that loses the least comes before it.
+        bool hasChangedCluster = HasStoppedCluster() || !CanAbandon;
+        steps.AddRange(hasChangedCluster && resume.Length > 0
+            ? [.. resume, .. Abandon(), .. others.Select(p => p.If(ProblemPersists, CannotResume))]
+            : [.. Abandon(), .. others, .. resume]);
         return steps;
     }
 

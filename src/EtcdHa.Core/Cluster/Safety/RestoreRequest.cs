@@ -134,7 +134,8 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
             && (RollsBack || onlyFinishes || RestoreRule.Refusal(facts.Topology, hasQuorum, RestoreRule.Intact(facts)) is null);
     }
 
-    private static long? UsedBytes(ClusterFacts facts, InspectedHost host) => host.UsedBytes ?? facts.View.Find(host.Member)?.Health?.DbSize;
+    private static long? UsedBytes(ClusterFacts facts, InspectedHost host)
+        => host.UsedBytes ?? facts.View.Find(host.Member)?.Health?.DbSize;
 
     private static EtcdClusterException? VersionRefusal(EtcdTopology topology, EtcdSnapshot? snapshot)
     {

@@ -56,7 +56,8 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     public void RequireRestorable(RestoreState state)
     {
         EtcdSnapshot? content = state.Source.Content;
-        ClusterFacts facts = new(context.Topology, new(context.StagingPath), [.. state.Members.Select(AsPlanned)], context.Clock.GetUtcNow())
+        InspectedHost[] hosts = [.. state.Members.Select(AsPlanned)];
+        ClusterFacts facts = new(context.Topology, new(context.StagingPath), hosts, context.Clock.GetUtcNow())
         {
             Snapshots = content is null ? [] : [new(content)],
         };

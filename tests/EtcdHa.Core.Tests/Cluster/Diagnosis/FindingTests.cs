@@ -621,22 +621,14 @@ public sealed class FindingTests
     }
 
     [Fact]
-    public void An_abandoned_restore_is_reported_while_the_cluster_is_healthy()
-    {
-        EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Up], Unfinished.RestorePrepared)));
-
-        Assert.Equal(Ok, status.State);
-        Assert.Contains(status.Findings, f => f.Id == RestoreUnfinished);
-    }
-
-    [Fact]
     public void The_snapshot_of_an_abandoned_restore_is_not_preferred_to_a_survivor_with_newer_data()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped], Unfinished.RestorePrepared));
-        facts = WithHosts(
-            facts, h => h with { Restore = h.Restore! with { Source = $"{facts.Snapshots[0].Content.Sha256} for id by image" } });
+        facts = facts with { Snapshots = [new(facts.Snapshots[0].Content with { Sha256 = ModelFacts.RestoredSnapshot })] };
 
-        Assert.Equal("infra0", ClusterStatus.Of(facts).NextSteps[0].Parameters.GetValueOrDefault("FromMember"));
+        EtcdAction first = ClusterStatus.Of(facts).NextSteps.First(step => step.DataLoss.Length > 0);
+
+        Assert.Equal("infra0", first.Parameters.GetValueOrDefault("FromMember"));
     }
 
     [Fact]

@@ -77,8 +77,10 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private bool CanStartsHelp()
     {
+        // Without a quorum, nothing shows that a member was removed, so the voters must be a majority of all hosts.
         int[] startable = [.. model.Indexes.Where(IsStartableVoter)];
-        return startable.Length > 0 && model.With(startable, h => h with { Pod = Pod.Running }).Live is not null;
+        ModelCluster started = model.With(startable, h => h with { Pod = Pod.Running });
+        return startable.Length > 0 && (model.Live is not null || 2 * model.Indexes.Count(started.IsServing) > model.Hosts.Length);
     }
 
     private bool IsStartableVoter(int index)

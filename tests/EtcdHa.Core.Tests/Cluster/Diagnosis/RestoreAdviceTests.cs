@@ -45,8 +45,9 @@ public sealed class RestoreAdviceTests
     public void A_restore_that_lacks_disk_space_is_advised_after_the_step_that_frees_it()
     {
         ClusterFacts facts = ModelFacts.Of(new([Wiped, Wiped, Wiped]), host => host with { FreeBytes = 200L << 20 });
+        EtcdSnapshot large = facts.Snapshots[0].Content with { DatabaseSize = 1L << 30 };
 
-        EtcdAction step = Assert.Single(Steps(facts with { Snapshots = [new(facts.Snapshots[0].Content with { DatabaseSize = 1L << 30 })] }));
+        EtcdAction step = Assert.Single(Steps(facts with { Snapshots = [new(large)] }));
 
         Assert.Empty(step.Cmdlet);
         Wording.Mentions(step.Description, "disk space", "Restore-EtcdCluster");
@@ -84,7 +85,10 @@ public sealed class RestoreAdviceTests
         string peer = Make.Leaf(Make.Ca(), Make.Profile(KubeadmCertificates.PeerName), Make.Now.AddDays(-350)).Pem;
         ClusterFacts facts = ModelFacts.Of(new([Up]), host => host with
         {
-            Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [KubeadmCertificates.PeerName] = new(peer, default) },
+            Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates)
+            {
+                [KubeadmCertificates.PeerName] = new(peer, default),
+            },
         });
 
         EtcdClusterStatus status = ClusterStatus.Of(
@@ -108,7 +112,8 @@ public sealed class RestoreAdviceTests
         Assert.Equal("Start-EtcdMember", steps[0].Cmdlet);
         Assert.EndsWith("-FromMember infra1 -ClusterName prod -Rollback", steps[1].Command, StringComparison.Ordinal);
         Assert.All(
-            steps.Skip(1), step => Assert.Equal(("Restore-EtcdCluster", EtcdActionCondition.ProblemPersists), (step.Cmdlet, step.Condition)));
+            steps.Skip(1),
+            step => Assert.Equal(("Restore-EtcdCluster", EtcdActionCondition.ProblemPersists), (step.Cmdlet, step.Condition)));
     }
 
     private static IReadOnlyList<EtcdAction> Steps(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps;

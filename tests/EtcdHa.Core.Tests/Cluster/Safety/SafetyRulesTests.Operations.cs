@@ -397,13 +397,13 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void An_unfinished_upgrade_keeps_its_last_old_member()
     {
-        ClusterOperation[] allowed = [Upgrade, Restore, RenewCertificates, ConfigureClients, ScheduleBackups];
+        ClusterOperation[] allowed = [Upgrade, RenewCertificates, ConfigureClients, ScheduleBackups];
         EtcdTopology old = Three with { ImageTag = "3.4.23-0" };
         ClusterFacts held = With(Healthy(), Host(old, 2));
         ClusterFacts recorded = With(held, Recording(Host(Three, 0), OperationKind.Upgrade));
 
         AssertRefuses(UnfinishedRule.OfOthers, held, Unfinished, AllButRoutineAnd(allowed), 2);
-        AssertRefuses(UnfinishedRule.OfOthers, held, Unfinished, AllButRoutineAnd([.. allowed, RemoveMember, RepairMember]), 0);
+        AssertRefuses(UnfinishedRule.OfOthers, held, Unfinished, AllButRoutineAnd([.. allowed, RemoveMember, RepairMember, Restore]), 0);
         AssertAllows(UnfinishedRule.OfOthers, With(Healthy(), Host(Three with { ImageTag = "3.5.15-0" }, 2)));
         Assert.DoesNotContain("Update-EtcdCluster", Text(UnfinishedRule.OfOthers, held, Install));
         Assert.DoesNotContain("-FinishUpgrade", Text(UnfinishedRule.OfOthers, held, Install));
