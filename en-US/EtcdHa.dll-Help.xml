@@ -9871,7 +9871,8 @@
     </command:details>
     <maml:description>
       <maml:para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same SSH user, port and settings as the host that you specified.</maml:para>
-      <maml:para>If etcd does not answer, for example because its certificates have expired, the cmdlet reads the member list from the host's database and warns. If a member's host is down, the cmdlet assumes that it is configured like the others and warns. If the hosts need different SSH settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</maml:para>
+      <maml:para>If etcd does not answer, or knows only itself, the cmdlet looks for its peers: in the host's flags and data files, among the hosts that connect to the peer port, and through the control plane endpoint. It asks them for the member list. If it finds no proof of the list, it warns, and the topology has memberListGuessed. Get-EtcdCluster then shows the next steps.</maml:para>
+      <maml:para>If a member's host is down, the cmdlet assumes that it is configured like the others and warns. If the hosts need different SSH settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</maml:para>
       <maml:para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The manifests can write etcd flags in any form, such as --name=value or --name value. The cmdlet detects the Kubernetes version from the manifests.</maml:para>
       <maml:para>The topology describes the manifests as they are. Other URLs and certificate paths become extra arguments. Volumes, resources and the security context become patches. If someone else has configured the kubelet, the topology lists its files as unmanaged. The cmdlet lists any remaining differences in a warning. To see them again later, run Compare-EtcdCluster.</maml:para>
       <maml:para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</maml:para>
@@ -9879,7 +9880,7 @@
       <maml:para>For stacked etcd, the topology's controlPlane field lists the members' hosts that have the manifest of an API server, even if the API server is down. A refresh adds the nodes that have joined, and removes the nodes that have left.</maml:para>
       <maml:para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example, after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</maml:para>
       <maml:para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are lost. The rest of the file, including comments and SSH settings, is kept.</maml:para>
-      <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster, even if that cluster has the same member names.</maml:para>
+      <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster, even if that cluster has the same member names. It keeps a member that the member list lacks, unless the cluster has removed it.</maml:para>
       <maml:para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</maml:para>
       <maml:para>See about_EtcdHa_TakeOverCluster.</maml:para>
     </maml:description>
@@ -10198,6 +10199,17 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>With -Refresh, confirms that a cluster with a guessed member list has no other members.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
             <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
@@ -10352,6 +10364,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ConfirmMemberList</maml:name>
+        <maml:description>
+          <maml:para>With -Refresh, confirms that a cluster with a guessed member list has no other members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -21538,6 +21562,7 @@
       <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</maml:para>
       <maml:para>The cmdlet has five jobs, and the syntax shows the parameters of each. By default, it restores a cluster that has lost its quorum. With -Rollback, it replaces the data of a running cluster. With -SingleMember, it brings back the only survivor. With -Destination instead of a topology, it rebuilds a cluster from a backup alone. With -CopyName, it creates a copy for a drill.</maml:para>
       <maml:para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
+      <maml:para>Before its first change, the cmdlet contacts every other peer that the snapshot, the topology or a host's data names. If one still serves this cluster, the cmdlet refuses. If one does not answer, name its address with -LostMember, unless the cluster has removed it. A copy for a drill needs neither.</maml:para>
       <maml:para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath. Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</maml:para>
       <maml:para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed with gzip, zstd or zip.</maml:para>
       <maml:para>The plan of a rollback counts the keys that it deletes, brings back and changes, by Kubernetes resource type. The cmdlet compares the revisions of the keys, and reads no values from the cluster. If the count fails or takes more than 30 seconds, the plan says so, and the rollback can still run. With -FromMember, that member must be running, and it is compared with one other member.</maml:para>
@@ -21628,7 +21653,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21636,6 +21661,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -21877,7 +21913,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21885,6 +21921,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -22115,7 +22162,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22123,6 +22170,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -22341,7 +22399,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22349,6 +22407,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -22578,7 +22647,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22586,6 +22655,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -22826,7 +22906,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22834,6 +22914,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -23063,7 +23154,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23071,6 +23162,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SourceCluster</maml:name>
@@ -23289,7 +23391,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23297,6 +23399,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -23525,7 +23638,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23533,6 +23646,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SourceCluster</maml:name>
@@ -23751,7 +23875,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23759,6 +23883,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -23987,7 +24122,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
           <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23995,6 +24130,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmMemberList</maml:name>
+          <maml:description>
+            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SourceCluster</maml:name>
@@ -24274,7 +24420,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>LostMember</maml:name>
         <maml:description>
-          <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members.</maml:para>
+          <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -24282,6 +24428,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ConfirmMemberList</maml:name>
+        <maml:description>
+          <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipHashCheck</maml:name>

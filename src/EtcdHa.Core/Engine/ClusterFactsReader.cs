@@ -76,6 +76,14 @@ internal sealed class ClusterFactsReader(
     {
         ClusterFacts facts = await WithDetailsAsync(await QueryAsync(inspecting, parts, cancellationToken), parts, cancellationToken);
 
+        // Only the database shows which members the cluster has removed.
+        if (facts.OutsideList.Any() && facts.View.Endpoint is { } serving && facts.HostOf(serving) is not null)
+        {
+            StoredMembers? stored =
+                await OrAsync(HostDatabase.MembersAsync(hosts, serving, HostDatabase.PathOf(topology), cancellationToken), _ => null);
+            facts = facts with { Hosts = [.. facts.Hosts.Select(h => h.Member.Name == serving.Name ? h with { StoredMembers = stored } : h)] };
+        }
+
         // The keys show whether the member list is outdated. Their revisions must be read after all other revisions.
         bool needsKeys = parts.HasFlag(FactParts.UidKeys) || FreshnessRule.MemberDifferences(facts).Any();
         return needsKeys

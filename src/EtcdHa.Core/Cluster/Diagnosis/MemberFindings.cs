@@ -276,11 +276,16 @@ internal static class MemberFindings
     {
         Proposal add = advice.Commands.Repair(member) with { Description = $"Add {member} to the cluster again." };
 
-        // A cluster that has started again without data lacks the other members too, so only their log proves a removal.
-        bool mayHaveOnlyCopy = advice.Facts.HostOf(member) is { Position: not null } host && !EtcdLog.ReportsRemoval(host.Log)
-            && !advice.Facts.IsSuperseded(host);
-        add = mayHaveOnlyCopy ? Proposals.DiscardingDataOf(add, member) : add;
-        return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, Unwanted(advice, member)]
+        // --force-new-cluster also removes members that have newer data. Such a member is never contacted, so its log shows no removal.
+        bool mayHaveOnlyCopy = advice.Facts.OutsideList.Any(host => host.Member == member && !EtcdLog.ReportsRemoval(host.Log));
+        Proposal remove = Unwanted(advice, member);
+        if (mayHaveOnlyCopy)
+        {
+            add = Proposals.DiscardingDataOf(add, member);
+            remove = remove.Discarding(add.DataLoss, MemberIsUnwanted, "the member is no longer needed");
+        }
+
+        return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, remove]
             : [advice.Commands.Refresh(), add.If(ChangeIsUnwanted, $"{member} should be a member")];
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using static EtcdHa.EtcdFindingSeverity;
@@ -25,7 +26,7 @@ internal static class SplitFindings
         EtcdMember[] serving = [.. facts.Topology.Members.Where(facts.IsHealthy)];
         return facts.Unremoved.Select(member => advice.Finding(
             EtcdFindingId.MemberDataNewer, Critical, member.Name,
-            $"the member runs without a leader, and the cluster with the quorum neither lists it nor has removed it: "
+            "the cluster with the quorum does not list this member, and has never removed it, so they have different data: "
                 + $"{Describe(facts, [member])}; {Describe(facts, serving)}",
             [.. Keep(advice, [member], serving), .. Keep(advice, serving, [member])]));
     }
@@ -49,6 +50,9 @@ internal static class SplitFindings
     private static string Describe(ClusterFacts facts, IReadOnlyList<EtcdMember> side)
     {
         ServedData? data = side.Select(member => facts.Served.GetValueOrDefault(member.Name)).MaxBy(served => served?.Revision);
-        return $"{Proposals.Names(side)} {(side.Count == 1 ? "has" : "have")} {data?.ToString() ?? "data that could not be counted"}";
+        string stored = side.Max(member => facts.HostOf(member)?.Position?.Revision) is { } revision
+            ? string.Create(CultureInfo.InvariantCulture, $"data at revision {revision}")
+            : "data that could not be read";
+        return $"{Proposals.Names(side)} {(side.Count == 1 ? "has" : "have")} {data?.ToString() ?? stored}";
     }
 }

@@ -94,18 +94,26 @@ internal sealed partial record ClusterFacts
     /// <summary>Whether several groups of the cluster's hosts accept writes that the others do not get.</summary>
     public bool IsSplit => Sides.Count > 1;
 
-    /// <summary>
-    /// The members that still answer, without a leader, although the cluster with the quorum does not list them. A removed member would
-    /// have exited, so the quorum has other data: it has started again without data, or was restored by hand.
-    /// </summary>
-    public IEnumerable<EtcdMember> Unremoved =>
-        from row in View.Answers
-        where HasQuorum && row is { MemberId: not null, HasQuorum: false } && View.Find(row.Member!) is null
-        let host = HostOf(row.Member!)
-        where host is not null && HasOwnData(host) && !IsSuperseded(host)
-        select host.Member;
+    /// <summary>The hosts with data of this cluster whose members the cluster with the quorum does not list.</summary>
+    public IEnumerable<InspectedHost> OutsideList
+        => OwnHosts.Where(host => HasQuorum && View.Find(host.Member) is null && HasOwnData(host) && !IsSuperseded(host));
 
-    /// <summary>Whether running members contradict the member list, so that it cannot show the topology to be outdated.</summary>
+    /// <summary>
+    /// The members outside the list that the quorum has never removed. Its data is therefore not a continuation of theirs: it has started again
+    /// without data, or was restored by hand.
+    /// </summary>
+    public IEnumerable<EtcdMember> Unremoved
+    {
+        get
+        {
+            // A removed member exits as soon as it hears of its removal.
+            IReadOnlyList<string>? removed = View.Endpoint is { } serving ? HostOf(serving)?.StoredMembers?.Removed : null;
+            return OutsideList.Where(host => removed?.Contains(host.MemberId) == false
+                || View.Answers.Any(row => row.Member == host.Member && row.MemberId is not null)).Select(host => host.Member);
+        }
+    }
+
+    /// <summary>Whether other members contradict the member list, so that it cannot show the topology to be outdated.</summary>
     public bool IsMemberListDisputed => IsSplit || Unremoved.Any();
 
     /// <summary>The break in the running cluster's history; null if there is none.</summary>
@@ -188,13 +196,8 @@ internal sealed partial record ClusterFacts
     /// <summary>Checks whether a host's data is from before a restore that the cluster has recorded.</summary>
     public bool IsSuperseded(InspectedHost host) => host.ClusterId is { } id && IsRestoredSince(id);
 
-    /// <summary>Checks whether a restore by EtcdHa has replaced a cluster ID. A restore by hand records no source revision.</summary>
-    public bool IsRestoredSince(string clusterId) => clusterId != ClusterId && Timelines.Current is { } current
-        && current.Lineage.Any(timeline => timeline.ClusterId == clusterId)
-        && current.Lineage.TakeWhile(timeline => timeline.ClusterId != clusterId).Any(timeline => timeline is
-        {
-            Origin: TimelineOrigin.Restore or TimelineOrigin.Fork, Revision: > 0,
-        });
+    /// <inheritdoc cref="Timeline.IsRestoredSince"/>
+    public bool IsRestoredSince(string clusterId) => Timelines.Current?.IsRestoredSince(clusterId) == true;
 
     /// <summary>Checks whether etcd answers as a member, although the member's host in the topology neither runs it nor has its data.</summary>
     public bool AnswersFromOtherHost(EtcdMember member)

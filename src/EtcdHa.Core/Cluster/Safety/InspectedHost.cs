@@ -102,7 +102,7 @@ internal sealed partial record InspectedHost(
     /// <summary>The bytes that count toward the quota. Read only for an unhealthy member or a survivor; null if unknown.</summary>
     public long? UsedBytes { get; init; }
 
-    /// <summary>The member list in the database. Read only for an unhealthy member; null if it is unreadable.</summary>
+    /// <summary>The member list in the database; null if it is unreadable. Read for a healthy member only if others dispute it.</summary>
     public StoredMembers? StoredMembers { get; init; }
 
     /// <summary>Whether the database has the cluster's UID key. Read only for an unhealthy member; null if unknown.</summary>

@@ -2,9 +2,11 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Transport.Shell;
 
@@ -48,7 +50,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         FoundMember[] members =
         [
             .. await Task.WhenAll(listed.Select(member => FollowNameAsync(member, cluster.Id, cancellationToken))),
-            .. await RunningOutsideAsync(listed, known, cancellationToken),
+            .. await UnremovedAsync(listed, known, cancellationToken),
         ];
         EtcdClusterMember[] entries = [.. members.Select(m => m.Entry)];
 
@@ -91,23 +93,32 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     protected override EtcdMember GuessHost(EtcdClusterMember entry)
         => Given.Members.FirstOrDefault(m => IsAt(m, entry)) ?? LikeListedMember(entry, keepsHostKeyPolicy: true);
 
-    // A removed member exits as soon as it hears of its removal. One that still answers is another side of a split, or has the data
-    // from before a restore by hand, and the status must be able to see it.
-    private async Task<FoundMember[]> RunningOutsideAsync(FoundMember[] listed, ClusterIdentity known, CancellationToken cancellationToken)
+    // A host outside the member list may be another side of a split, or have the data from before a restore by hand. The status must
+    // still see it, so it leaves the topology only if the cluster has removed it, or has replaced its data by a restore.
+    private async Task<FoundMember[]> UnremovedAsync(FoundMember[] listed, ClusterIdentity known, CancellationToken cancellationToken)
     {
         ObservedHost[] outside =
         [
-            .. Survey.Hosts.Where(host => host is { PeerUrl: not null } && host.Name == host.Via.Name && Given.Members.Contains(host.Via)
-                && known.Owns(host.Identity) != Ownership.Foreign && listed.Any(m => host.Trusts(m.Host?.Ca))
+            .. Survey.Hosts.Where(host => host is { PeerUrl: not null, MemberId: not null } && host.Name == host.Via.Name
+                && Given.Members.Contains(host.Via) && known.Owns(host.Identity) != Ownership.Foreign
+                && listed.Any(m => host.Trusts(m.Host?.Ca))
                 && listed.All(m => m.Host != host && m.Entry.Name != host.Name && !IsAt(host.Via, m.Entry))),
         ];
-        IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =
-            await Survey.QueryRunningAsync(outside, Survey.ListAsync, cancellationToken);
-        FoundMember[] running =
-            [.. outside.Where(h => answers.ContainsKey(h.Via)).Select(h => new FoundMember(EtcdClusterMember.At(h.Name!, h.PeerUrl!), h.Via, h))];
-        Warnings.AddRange(running.Select(m => $"{m.Via} is not in the cluster's member list, but its etcd still runs, so the topology "
-            + "keeps it. Run Get-EtcdCluster for the next steps."));
-        return running;
+        if (outside.Length == 0 || listed.Select(m => m.Host).FirstOrDefault(host => host?.ClusterId is not null) is not { } witness)
+        {
+            return [];
+        }
+
+        StoredMembers? stored = await HostDatabase.MembersAsync(Context.Hosts, witness.Via, witness.DatabasePath, cancellationToken);
+        Timeline? timeline = witness.Records.FirstOrDefault(record => record.ClusterId == witness.ClusterId)?.Timeline;
+        IReadOnlyDictionary<EtcdMember, EtcdEndpointHealth> answers = await Survey.QueryRunningAsync(outside, Survey.CheckAsync, cancellationToken);
+        ObservedHost[] kept = [.. outside.Where(host => answers.GetValueOrDefault(host.Via)?.HasQuorum == true || !HasLeft(host))];
+        Warnings.AddRange(kept.Select(host => $"{host.Via} is not in the member list, but it has data and was never removed, so the "
+            + "topology keeps it. Run Get-EtcdCluster for the next steps."));
+        return [.. kept.Select(host => new FoundMember(EtcdClusterMember.At(host.Name!, host.PeerUrl!), host.Via, host))];
+
+        bool HasLeft(ObservedHost host) => timeline?.IsRestoredSince(host.ClusterId!) == true
+            || (!answers.ContainsKey(host.Via) && stored?.Removed.Contains(host.MemberId) != false);
     }
 
     // A member with a DNS name keeps its peer URL when it gets a new host. The name may resolve only in the hosts' network.

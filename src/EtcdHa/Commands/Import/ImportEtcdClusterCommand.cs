@@ -43,8 +43,8 @@ namespace EtcdHa.Commands;
 /// and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are
 /// lost. The rest of the file, including comments and SSH settings, is kept.</para>
 /// <para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now
-/// belongs to another cluster, even if that cluster has the same member names. It keeps a member whose etcd still answers, even if
-/// the member list lacks it.</para>
+/// belongs to another cluster, even if that cluster has the same member names. It keeps a member that the member list lacks,
+/// unless the cluster has removed it.</para>
 /// <para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no
 /// longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</para>
 /// <para>See about_EtcdHa_TakeOverCluster.</para>

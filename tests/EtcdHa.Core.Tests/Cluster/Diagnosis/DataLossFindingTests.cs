@@ -135,12 +135,13 @@ public sealed class DataLossFindingTests
     [Fact]
     public void A_stacked_cluster_with_a_lower_revision_than_its_backup_has_lost_data()
     {
+        EtcdSnapshot withoutKey = Snapshot("old.db", 721) with { ClusterUid = null };
         EtcdTopology stacked = Healthy.Topology with { ManagedBy = EtcdManager.Kubeadm };
         ClusterFacts facts = Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Topology = stacked } }) with
         {
             Topology = stacked,
             Hosts = [.. Healthy.Hosts.Select(host => host with { Records = [] })],
-            Snapshots = [new(Snapshot("old.db", 721) with { ClusterUid = null }, Backup("old.db", 721))],
+            Snapshots = [new(withoutKey, Backup("old.db", 721) with { Snapshot = withoutKey })],
         };
 
         EtcdFinding finding = ClusterDiagnosis.Of(Emptied(facts, 265)).Single(f => f.Id == EtcdFindingId.ClusterDataLost);

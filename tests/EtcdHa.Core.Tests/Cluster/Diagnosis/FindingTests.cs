@@ -615,9 +615,11 @@ public sealed class FindingTests
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
         Assert.Equal((NoQuorum, SeparateClusters), (status.State, Assert.Single(status.Findings, f => f.IsProblem).Id));
-        EtcdAction restore = Assert.Single(status.NextSteps, step => step.Cmdlet.Length > 0);
-        Assert.Equal((facts.Snapshots[0].Content.Path, true), (restore.Parameters["SnapshotPath"], restore.Parameters["Rollback"]));
-        Assert.Equal(EtcdActionCondition.DataIsUnwanted, restore.Condition);
+        Assert.Equal(
+            ["infra0", "infra1", "infra2", facts.Snapshots[0].Content.Path],
+            status.NextSteps.Select(step => step.Parameters.GetValueOrDefault("FromMember") ?? step.Parameters["SnapshotPath"]));
+        Assert.All(
+            status.NextSteps, step => Assert.Equal((EtcdActionCondition.DataIsUnwanted, true), (step.Condition, step.Parameters["Rollback"])));
     }
 
     [Fact]

@@ -68,9 +68,8 @@ public sealed class OtherToolFindingTests
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
         Assert.Equal(EtcdFindingId.SeparateClusters, Assert.Single(status.Findings, f => f.IsProblem).Id);
-        EtcdAction restore = Assert.Single(status.NextSteps, step => step.Cmdlet.Length > 0);
-        Assert.EndsWith("-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", restore.Command, StringComparison.Ordinal);
-        Assert.Equal(EtcdActionCondition.DataIsUnwanted, restore.Condition);
+        Assert.EndsWith("-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[^1].Command, StringComparison.Ordinal);
+        Assert.All(status.NextSteps, step => Assert.Equal(EtcdActionCondition.DataIsUnwanted, step.Condition));
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class RestoreAdviceTests
     {
         EtcdSnapshot snapshot = AllWiped.Snapshots[0].Content with { StorageVersion = version, DatabaseSize = size };
 
-        EtcdAction step = Assert.Single(Steps(AllWiped with { Snapshots = [new(snapshot)] }));
+        EtcdAction step = Assert.Single(Steps(AllWiped with { Snapshots = [new(snapshot, AllWiped.Snapshots[0].Backup)] }));
 
         Assert.Equal(("", EtcdActionCondition.NoNewerCopyExists), (step.Cmdlet, step.Condition));
         Wording.Mentions(step.Description, remedy, "Restore-EtcdCluster", "/prod/backup.db");

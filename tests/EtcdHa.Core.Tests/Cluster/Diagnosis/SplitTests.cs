@@ -52,6 +52,23 @@ public sealed class SplitTests
         Assert.All(steps, step => Assert.Equal(DataIsUnwanted, step.Condition));
     }
 
+    [Theory]
+    [InlineData(new string[0], true)]
+    [InlineData(new[] { "2", "3" }, false)]
+    public async Task Stopped_members_dispute_the_member_list_unless_the_cluster_has_removed_them(string[] removed, bool isDisputed)
+    {
+        ClusterFacts facts = await ObserveAsync(new FakeHealth
+        {
+            Answers = member => member == Topology.Members[0],
+            EditRow = row => row with { ClusterId = Topology.ClusterId },
+            EditList = (_, list) => [list[0]],
+        });
+
+        facts = facts with { Hosts = [facts.Hosts[0] with { StoredMembers = new([], removed) }, .. facts.Hosts.Skip(1)] };
+
+        Assert.Equal(isDisputed, facts.IsMemberListDisputed);
+    }
+
     private static Task<ClusterFacts> ObserveAsync(string firstId, bool othersHaveQuorum) => ObserveAsync(new FakeHealth
     {
         EditRow = row => row.Member == Topology.Members[0]
