@@ -102,7 +102,7 @@ internal sealed class Incident(RescueCase row, RescueCluster cluster, Witness wi
         // A snapshot of etcdctl has no UID. If the restore asks for a confirmation, the refusal shows the name of the snapshot's cluster.
         using Process process = colleague.Start($$"""
             function Restore([hashtable] $More) {
-                T | Restore-EtcdCluster -SnapshotPath '{{Snapshot}}' -ClusterName prod -Rollback @More -ErrorAction Stop -Verbose 4>&1 |
+                T | Restore-EtcdCluster -SnapshotPath '{{Snapshot}}' -ClusterName prod -Rollback @More -ErrorAction Stop 6>&1 |
                     Where-Object { "$_" -like '*stop-cluster: Completed*' } |
                     ForEach-Object { [Diagnostics.Process]::GetCurrentProcess().Kill() }
             }
@@ -119,8 +119,8 @@ internal sealed class Incident(RescueCase row, RescueCluster cluster, Witness wi
             process.Kill();
         }
 
-        bool hasStoppedCluster = cluster.Hosts.All(host => host.TryRoot("pgrep -x etcd").ExitCode != 0);
-        Assert.True(hasStoppedCluster, $"The restore has not stopped the cluster: {output.Result}{errors.Result}");
+        bool hasStoppedCluster = cluster.Hosts.All(host => host.TryRoot("pgrep -x etcd || ls -d /var/lib/etcd/member?*").ExitCode != 0);
+        Assert.True(hasStoppedCluster, $"The restore was not killed between the stop and the swap: {output.Result}{errors.Result}");
 
         // The operator arrives after the locks have expired.
         Parallel.ForEach(cluster.Hosts, host => host.Root("flock /run/etcdha/step rm -f /run/etcdha/lock"));
