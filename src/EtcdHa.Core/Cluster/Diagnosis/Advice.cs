@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
@@ -86,6 +87,20 @@ internal sealed class Advice(ClusterFacts facts)
         return task is null ? null : $"EtcdHa cannot do this, because the peers have a separate CA. {task}. Then run: {facts.Refresh}";
     }
 
+    // A new or reinstalled host needs certificates, and an import does not copy the CA key.
+    private bool LacksCaKey(ChangeRequest request)
+    {
+        bool installsMembers = request is RepairMemberRequest or RestoreRequest && !RestoreRule.IsInPlace(facts.Topology);
+        bool hasBlankHost = request is RepairMemberRequest { ChangesHost: true } || request.Targets.Select(facts.HostOf)
+            .Any(host => host?.Certificates.ContainsKey(KubeadmCertificates.PeerName) == false);
+        return installsMembers && hasBlankHost && facts is { Topology.ManagedBy: EtcdManager.EtcdHa, Staged.HasCaKey: false };
+    }
+
+    // Without the key, the staging folder may still have certificates that an external CA has issued.
+    private Proposal WithCaKey(Proposal proposal) => facts.OwnHosts.Any(host => host.AppliedSettings.HasCaKey)
+        ? Commands.DownloadCaKey().Preparing(proposal)
+        : proposal.Noting("The new host needs certificates, so first import them or the CA key into the staging folder.");
+
     // Returns the proposal if it would not be refused. If it would be refused only because the workstation's files are out of date,
     // returns the command that updates them. If it is another tool's job, returns that tool's commands. Otherwise, returns null.
     private Proposal? Allowed(Proposal proposal)
@@ -125,6 +140,7 @@ internal sealed class Advice(ClusterFacts facts)
         EtcdError? refusal = isStale ? EtcdError.LocalStateStale : SafetyRules.Refusal(facts, request)?.Id;
         return refusal switch
         {
+            null when LacksCaKey(request) => WithCaKey(proposal),
             null => preparation is null ? proposal : proposal.After($"{proposal.Description} {preparation}"),
             EtcdError.LocalStateStale or EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped => Allowed(Commands.Refresh()),
             _ => null,

@@ -82,8 +82,9 @@ internal static class MemberFindings
             EtcdMemberState.Unknown => Finding(MemberUnreachable, status.Reason, Start(advice, host!)),
             EtcdMemberState.Stopped => Finding(MemberStopped, status.Reason, Start(advice, host!)),
             EtcdMemberState.Down when host is { StoppedUnit: { } unit }
-                => advice.Finding(MemberDown, Warning, member.Name, status.Reason,
-                    StartUnit(advice.Facts.Topology, member, unit.Name)),
+                => advice.Finding(
+                    MemberDown, Warning, member.Name, status.Reason,
+                    [StartUnit(facts.Topology, member, unit.Name), .. facts.HasQuorum ? IfDamaged(advice, member) : []]),
             EtcdMemberState.Down when host is { HasExitedWithEditedManifest: true }
                 => Finding(MemberDown, $"{status.Reason}; the manifest differs from the topology", Start(advice, host!)),
             EtcdMemberState.Down => Finding(MemberDown, status.Reason, Start(advice, host!)),
@@ -150,10 +151,9 @@ internal static class MemberFindings
     {
         EtcdMember member = host.Member;
         Proposal start = FirstStep(advice, host);
-        Proposal[] replace = Replace(advice, member, null);
         if (!advice.IsAllowed(start))
         {
-            return advice.FirstAllowed([start, .. replace]);
+            return advice.FirstAllowed([start, .. Replace(advice, member, null)]);
         }
 
         if (host.Etcd.Stopped is not null)
@@ -166,9 +166,12 @@ internal static class MemberFindings
         [
             start,
             Proposals.Restart(member).When(hangs).If(ProblemPersists, $"{member} still does not respond"),
-            .. replace.Select(p => p.If(ProblemPersists, $"{member} stays unhealthy because its data is damaged")),
+            .. IfDamaged(advice, member),
         ];
     }
+
+    private static IEnumerable<Proposal> IfDamaged(Advice advice, EtcdMember member)
+        => Replace(advice, member, null).Select(p => p.If(ProblemPersists, $"{member} stays unhealthy because its data is damaged"));
 
     // The finding about the quorum knows no units, so this step is also offered without a quorum.
     private static Proposal StartUnit(EtcdTopology topology, EtcdMember member, string unit) => Proposals.Manual(

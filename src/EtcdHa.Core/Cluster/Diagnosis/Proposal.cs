@@ -65,6 +65,9 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     /// <param name="data">The words after "You lose".</param>
     public Proposal Discarding(string data, EtcdActionCondition condition, string clause) => If(condition, clause) with { DataLoss = data };
 
+    /// <summary>Returns a copy that prepares another step, and therefore has that step's conditions.</summary>
+    public Proposal Preparing(Proposal step) => this with { Condition = step.Condition, Clauses = step.Clauses, Members = step.Members };
+
     /// <summary>Returns a copy whose description ends with a sentence about a side effect.</summary>
     public Proposal Noting(string sentence) => this with { Description = $"{Description} {sentence}" };
 

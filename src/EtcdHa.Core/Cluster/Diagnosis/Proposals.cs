@@ -58,6 +58,12 @@ internal sealed class Proposals(ClusterFacts facts)
         return !HasCa && facts.OwnHosts.Any(h => h.AppliedSettings.HasCaKey) ? refresh.With("IncludeCaKey", true) : refresh;
     }
 
+    public Proposal DownloadCaKey() => Refresh() with
+    {
+        Description = "Download the CA key, because a new host needs certificates. Then run Get-EtcdCluster again.",
+        Arguments = [("Refresh", true), ("IncludeCaKey", true)],
+    };
+
     /// <summary>Returns the command that replaces a guessed topology.</summary>
     public Proposal ImportFromOtherNode()
     {

@@ -52,7 +52,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
             host.Root("systemctl start etcdha-backup");
         }
 
-        Assert.Contains("lost data", string.Concat(Succeed("Backup-EtcdCluster ./etcd.yaml ./backups").Warnings), StringComparison.Ordinal);
+        Assert.Contains("a break", string.Concat(Succeed("Backup-EtcdCluster ./etcd.yaml ./backups").Warnings), StringComparison.Ordinal);
         Assert.Empty(Succeed("Remove-EtcdBackup ./backups -KeepLast 1 -PassThru -Confirm:$false").Output);
         using RunbookRun runbook = Open("data-loss.md");
 
