@@ -6,7 +6,7 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class UnfinishedRestoreTests(OwnClusters clusters)
 {
-    private const string Rollback = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Rollback";
+    private const string Rollback = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName \"$(T)\" -Rollback";
 
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 
@@ -90,19 +90,19 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
         RequireFinished(third, requireIntact);
     }
 
-    // Without the restored data, the rollback fails just before it renames the old data, and leaves all members stopped.
+    // The rollback fails just before it renames the old data, and leaves all members stopped.
     private static void InterruptAfterStop(OperatorFolder folder)
     {
-        const string Stopped = "/var/lib/etcd/restore/stopped";
-        const string Held = "/var/lib/etcd/restore/data";
-        Task[] holding =
-        [
-            .. Hosts.Select(host => Task.Run(() => host.Root(
-                $"until [ -e {Held} ]; do sleep 0.01; done; mv {Held} {Held}.held; until [ -e {Stopped} ]; do sleep 0.05; done", 240))),
-        ];
-        folder.Run(Rollback);
-        Task.WaitAll(holding);
-        Parallel.ForEach(Hosts, host => host.Root($"mv {Held}.held {Held}; test ! -e {MemberData.Manifest}"));
+        const string Fail = """printf '#!/bin/sh\ncase $* in */restore/data) exit 1 ;; esac\nexec /usr/bin/chown "$@"\n' """
+            + "| install /dev/stdin /usr/local/bin/chown";
+        using (Hosts[0].Inject(Fail, "rm -f /usr/local/bin/chown"))
+        using (Hosts[1].Inject(Fail, "rm -f /usr/local/bin/chown"))
+        using (Hosts[2].Inject(Fail, "rm -f /usr/local/bin/chown"))
+        {
+            Assert.Contains("swap-data", string.Join('\n', folder.Run(Rollback).Errors), StringComparison.Ordinal);
+        }
+
+        Assert.All(Hosts, host => host.Root($"test ! -e {MemberData.Manifest}"));
     }
 
     private static void RequireFinished(OperatorFolder folder, Action requireIntact)
