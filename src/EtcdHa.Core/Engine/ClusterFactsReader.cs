@@ -77,11 +77,11 @@ internal sealed class ClusterFactsReader(
         ClusterFacts facts = await WithDetailsAsync(await QueryAsync(inspecting, parts, cancellationToken), parts, cancellationToken);
 
         // Only the database shows which members the cluster has removed.
-        if (facts.OutsideList.Any() && facts.View.Endpoint is { } serving && facts.HostOf(serving) is not null)
+        if (facts.OutsideList.Any() && facts.View.Endpoint is { } endpoint && facts.HostOf(endpoint) is { } serving)
         {
             StoredMembers? stored =
-                await OrAsync(HostDatabase.MembersAsync(hosts, serving, HostDatabase.PathOf(topology), cancellationToken), _ => null);
-            facts = facts with { Hosts = [.. facts.Hosts.Select(h => h.Member.Name == serving.Name ? h with { StoredMembers = stored } : h)] };
+                await OrAsync(HostDatabase.MembersAsync(hosts, endpoint, HostDatabase.PathOf(topology), cancellationToken), _ => null);
+            facts = facts with { Hosts = [.. facts.Hosts.Select(host => host == serving ? host with { StoredMembers = stored } : host)] };
         }
 
         // The keys show whether the member list is outdated. Their revisions must be read after all other revisions.
@@ -159,7 +159,8 @@ internal sealed class ClusterFactsReader(
     {
         EtcdMember[] running =
         [
-            .. facts.OwnHosts.Where(h => h.Etcd.Own.Count > 0 || (h.Member.DnsName is not null && facts.IsBootstrapped)).Select(h => h.Member),
+            .. facts.OwnHosts.Where(h => h.Etcd.Own.Count > 0 || (h.Member.DnsName is not null && facts.IsBootstrapped))
+                .Select(h => h.Member),
         ];
         IReadOnlyList<EtcdEndpointHealth> rows =
             running.Length == 0 ? [] : await etcd.CheckAsync(topology with { Members = running }, cancellationToken);

@@ -46,7 +46,8 @@ internal sealed class PeerProbe(ClusterContext context, IEtcdHealthClient etcd, 
                 await OrNullAsync(probe.ListMembersAsync(context.Topology, peer, access, token)) ?? [],
                 await OrNullAsync(UidAsync()));
 
-            async Task<string?> UidAsync() => (await probe.CallAsync(context.Topology, peer, UidKey.Read(needsQuorum: false), access, token)).Uid;
+            async Task<string?> UidAsync()
+                => (await probe.CallAsync(context.Topology, peer, UidKey.Read(needsQuorum: false), access, token)).Uid;
         }
     }
 

@@ -11,7 +11,9 @@ namespace EtcdHa.Core.Host;
 /// <param name="Revision">0 until the cluster has run with this ID and has got <see cref="ClusterUid.Key"/>.</param>
 internal sealed record ClusterRecord(Timeline Timeline, string Uid, long Revision)
 {
-    /// <summary>The folder of the records. Each file is named by its cluster ID, and has the line "UID REVISION TIMELINE HAS-KEY".</summary>
+    /// <summary>
+    /// The folder of the records. Each file is named by its cluster ID, and has the line "UID REVISION TIMELINE HAS-KEY".
+    /// </summary>
     public const string Folder = "/var/lib/etcdha/clusters";
 
     /// <summary>

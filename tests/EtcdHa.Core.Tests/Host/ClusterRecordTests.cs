@@ -36,12 +36,14 @@ public sealed class ClusterRecordTests
     [InlineData("60 c,c.1:break:90", "50 c,c.1:kept:90", "50 c,c.1:kept:90")]
     [InlineData("50 c,c.1:kept:90", "60 c,c.1:break:90", "50 c,c.1:kept:90")]
     [InlineData("50 c,c.1:kept:90", "0 c", "50 c,c.1:kept:90")]
-    public async Task A_record_never_lowers_the_revision_of_its_timeline_or_opens_an_answered_break(string first, string second, string kept)
+    public async Task A_record_never_lowers_the_revision_of_its_timeline_or_opens_an_answered_break(
+        string first, string second, string kept)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         await using TestHost host = await TestHost.CreateAsync();
 
-        (await host.Session.RunAsync("write", Of(first).WriteScript + Of(second).WriteScript, TimeSpan.FromSeconds(30), token)).ThrowIfFailed();
+        (await host.Session.RunAsync("write", Of(first).WriteScript + Of(second).WriteScript, TimeSpan.FromSeconds(30), token))
+            .ThrowIfFailed();
 
         Assert.Equal([Of(kept)], await host.Session.QueryAsync(ClusterRecord.Query, token));
 

@@ -44,7 +44,9 @@ internal static class BackupFindings
         long revision = DataPosition.Of(snapshot).Revision;
         string size = snapshot.Keys is { } keys ? new ServedData(revision, keys).ToString()
             : string.Create(CultureInfo.InvariantCulture, $"{EtcdHealthText.Size(snapshot.Length)} at revision {revision}");
-        return backup is null ? size : string.Create(CultureInfo.InvariantCulture, $"{size}, from {backup.Time.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
+        return backup is null
+            ? size
+            : string.Create(CultureInfo.InvariantCulture, $"{size}, from {backup.Time.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
     }
 
     public static IEnumerable<EtcdFinding> OfVerification(Advice advice)
@@ -62,7 +64,8 @@ internal static class BackupFindings
         if (facts.Schedule is { } schedule)
         {
             IEnumerable<EtcdFinding> copies = schedule.Hosts.Where(h => h.CopyError is not null).Select(h => OfCopy(advice, h));
-            return schedule.State is EtcdBackupScheduleState.Ok or EtcdBackupScheduleState.TimelineBreak or EtcdBackupScheduleState.CopyFailing
+            return schedule.State is EtcdBackupScheduleState.Ok or EtcdBackupScheduleState.TimelineBreak
+                or EtcdBackupScheduleState.CopyFailing
                 ? copies : copies.Prepend(OfSchedule(advice, schedule));
         }
 

@@ -25,8 +25,9 @@ internal static class ClusterDiagnosis
 
         if (facts.IsSplit && !UnfinishedRule.IsRestoring(facts))
         {
-            EtcdFinding[] split = [.. QuorumFindings.OfGuessedMemberList(advice), SplitFindings.OfSplit(advice)];
-            return [.. AccessFindings.OfLocks(advice, split), .. split, .. UnfinishedRestore.Findings(advice), .. NotCheckedFindings.Of(advice)];
+            EtcdFinding[] split =
+                [.. QuorumFindings.OfGuessedMemberList(advice), SplitFindings.OfSplit(advice), .. UnfinishedRestore.Findings(advice)];
+            return [.. AccessFindings.OfLocks(advice, split), .. split, .. NotCheckedFindings.Of(advice)];
         }
 
         if (facts.IsReverted && !UnfinishedRule.IsRestoring(facts))

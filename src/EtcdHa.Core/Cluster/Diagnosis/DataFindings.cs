@@ -59,7 +59,8 @@ internal static class DataFindings
         ClusterFacts facts = advice.Facts;
         return from backup in (facts.Backups ?? []).Concat(facts.Snapshots.Select(s => s.Backup).OfType<EtcdBackup>())
                let copy = KnownRevision.Of(backup)
-               where facts.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours && facts.History.RelationOf(copy) == Relation.Elsewhere
+               where facts.Identity.Owns(ClusterIdentity.Of(backup)) == Ownership.Ours
+                   && facts.History.RelationOf(copy) == Relation.Elsewhere
                group backup by copy.Timeline!.Name into timeline
                let best = timeline.MaxBy(backup => backup.Revision)!
                select advice.Finding(
@@ -92,7 +93,8 @@ internal static class DataFindings
                 Proposals.Manual("Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member.", disputed),
                 advice.Commands.Restore("", RestoreAdvice.FromMember, new Placeholder("member"), replacesRunning: true)
                     .After("Restore the cluster from the data of that member.")
-                    .Discarding("data that only the other members have", EtcdActionCondition.DataIsUnwanted, "you know which member is correct"));
+                    .Discarding(
+                        "data that only the other members have", EtcdActionCondition.DataIsUnwanted, "you know which member is correct"));
         }
     }
 

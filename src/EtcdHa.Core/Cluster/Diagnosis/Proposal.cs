@@ -61,7 +61,9 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
         return this with { Condition = condition, Clauses = clause is null ? Clauses : [.. Clauses.Prepend(clause).Distinct()] };
     }
 
-    /// <summary>Returns a copy that gives up data. The condition asks what EtcdHa cannot observe, and what the operator can answer.</summary>
+    /// <summary>
+    /// Returns a copy that gives up data. The condition asks what EtcdHa cannot observe, and what the operator can answer.
+    /// </summary>
     /// <param name="data">The words after "You lose".</param>
     public Proposal Discarding(string data, EtcdActionCondition condition, string clause) => If(condition, clause) with { DataLoss = data };
 

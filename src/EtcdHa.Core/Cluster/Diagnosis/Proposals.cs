@@ -47,7 +47,8 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public Proposal Refresh()
     {
-        const string Description = "Update the topology and the staging folder from the hosts. This overwrites edits that were never applied.";
+        const string Description =
+            "Update the topology and the staging folder from the hosts. This overwrites edits that were never applied.";
         Proposal refresh = new(Description, ImportCmdlet)
         {
             Arguments = [("Refresh", true)],
@@ -255,7 +256,8 @@ internal sealed class Proposals(ClusterFacts facts)
     public Proposal UndoRollback(string snapshotPath, string? sourceCluster, IEnumerable<string> lostMembers, bool mayKeepRevision)
     {
         Proposal undo = Restore("Undo the rollback.", RestoreAdvice.SnapshotPath, snapshotPath, replacesRunning: true)
-            .Discarding("writes made since the rollback", EtcdActionCondition.ChangeIsUnwanted, "you need the data from before the rollback")
+            .Discarding(
+                "writes made since the rollback", EtcdActionCondition.ChangeIsUnwanted, "you need the data from before the rollback")
             .When(Topology.Members.All(member => facts.CanChange(member) || lostMembers.Contains(member.Name)));
         undo = sourceCluster is null ? undo : undo.With(SourceCluster, sourceCluster);
         return mayKeepRevision && RestoreRule.CanBumpRevision(Topology) ? KeepingRevision(undo) : undo;

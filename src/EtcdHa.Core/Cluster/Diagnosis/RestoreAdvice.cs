@@ -166,7 +166,8 @@ internal static class RestoreAdvice
                 : restore.If(EtcdActionCondition.ProblemPersists, "the newer backup cannot be used")),
             .. isOwn[false].Select(Ask),
         ];
-        bool hasSource = better.Length + intact.Length > 0 || sources.Any(source => facts.History.RelationOf(source.Copy) == Relation.Unknown);
+        bool hasSource = better.Length + intact.Length > 0
+            || sources.Any(source => facts.History.RelationOf(source.Copy) == Relation.Unknown);
 
         // etcd also panics on a valid database that is older than its write-ahead log. The restore verifies the database first.
         return
@@ -215,7 +216,8 @@ internal static class RestoreAdvice
         if (facts.IsSplit)
         {
             return restore.Discarding(
-                $"{writes}, and the data of all sides, which is renamed", EtcdActionCondition.DataIsUnwanted, "no side has the correct data");
+                $"{writes}, and the data of all sides, which is renamed", EtcdActionCondition.DataIsUnwanted,
+                "no side has the correct data");
         }
 
         return facts.Break is null
@@ -244,7 +246,8 @@ internal static class RestoreAdvice
                select new Source(advice.Commands.RestoreFrom(host.Member), copy, Position(host).Index),
             .. from key in facts.UidKeys
                where loss is not null && history.HasKey(key.Value) && facts.UidKeys.Values.Any(other => !history.HasKey(other))
-               select new Source(advice.Commands.RestoreFrom(key.Key), new(key.Value.Revision, $"the data of {key.Key}", history.Current), null),
+               select new Source(
+                   advice.Commands.RestoreFrom(key.Key), new(key.Value.Revision, $"the data of {key.Key}", history.Current), null),
             .. from snapshot in facts.Snapshots
                where facts.OwnerOf(snapshot) == Ownership.Ours && snapshot.Revision.Revision > KnownRevision.Empty
                select OfSnapshot(advice, snapshot, facts.RevisionOf(snapshot)),
@@ -328,7 +331,8 @@ internal static class RestoreAdvice
         from snapshot in advice.Facts.Snapshots
         let topology = advice.Facts.Topology
         where advice.Facts.OwnerOf(snapshot) == Ownership.Unknown
-            && snapshot.Content.Members.Any(old => topology.Members.Any(m => m.Name == old.Name || old.PeerUrls.Contains(m.PeerUrl(topology))))
+            && snapshot.Content.Members.Any(
+                old => topology.Members.Any(m => m.Name == old.Name || old.PeerUrls.Contains(m.PeerUrl(topology))))
         orderby snapshot.Revision.Revision descending
         select OfSnapshot(advice, snapshot, snapshot.Revision with { Timeline = null });
 

@@ -99,8 +99,8 @@ internal sealed partial record ClusterFacts
         => OwnHosts.Where(host => HasQuorum && View.Find(host.Member) is null && HasOwnData(host) && !IsSuperseded(host));
 
     /// <summary>
-    /// The members outside the list that the quorum has never removed. Its data is therefore not a continuation of theirs: it has started again
-    /// without data, or was restored by hand.
+    /// The members outside the list that the quorum has never removed. Its data is therefore not a continuation of theirs: it has started
+    /// again without data, or was restored by hand.
     /// </summary>
     public IEnumerable<EtcdMember> Unremoved
     {
@@ -199,7 +199,9 @@ internal sealed partial record ClusterFacts
     /// <inheritdoc cref="Timeline.IsRestoredSince"/>
     public bool IsRestoredSince(string clusterId) => Timelines.Current?.IsRestoredSince(clusterId) == true;
 
-    /// <summary>Checks whether etcd answers as a member, although the member's host in the topology neither runs it nor has its data.</summary>
+    /// <summary>
+    /// Checks whether etcd answers as a member, although the member's host in the topology neither runs it nor has its data.
+    /// </summary>
     public bool AnswersFromOtherHost(EtcdMember member)
     {
         // The inspection can miss a service that runs under another user and has another data directory.

@@ -73,7 +73,9 @@ internal sealed partial record ClusterFacts(
         .With(Snapshots.Where(s => OwnerOf(s) == Ownership.Ours).Select(RevisionOf))
         .With(Members.Select(RevisionOf).OfType<KnownRevision>());
 
-    /// <summary>Whether most hosts have a record of the cluster. A restore that stopped the cluster would have left its own there.</summary>
+    /// <summary>
+    /// Whether most hosts have a record of the cluster. A restore that stopped the cluster would have left its own there.
+    /// </summary>
     public bool HasMostRecords => Hosts.Count(host => host.Records.Any(record => record.Uid == Identity.Uid)) >= Majority;
 
     /// <summary>Whether the cluster has ever had a quorum.</summary>

@@ -29,7 +29,8 @@ internal sealed partial record ClusterHistory
         {
             Revisions =
             [
-                .. members.Where(m => HasKey(m.Value)).Select(m => new KnownRevision(0, $"the member {m.Key}", accepted) { HasUidKey = true }),
+                .. members.Where(m => HasKey(m.Value))
+                    .Select(m => new KnownRevision(0, $"the member {m.Key}", accepted) { HasUidKey = true }),
                 .. Revisions,
             ],
         };
@@ -46,7 +47,8 @@ internal sealed partial record ClusterHistory
         long reachedSince = latest.IsOpen ? Reached(latest, hasKey)?.Revision ?? 0 : reached;
         bool hadKey = On(latest).Any(known => known.HasUidKey == true);
         bool isSameId = latest.ClusterId == clusterId;
-        int? last = Revisions.SelectMany(known => known.Timeline?.Lineage ?? []).Where(t => t.ClusterId == clusterId).Max(t => (int?)t.Number);
+        int? last =
+            Revisions.SelectMany(known => known.Timeline?.Lineage ?? []).Where(t => t.ClusterId == clusterId).Max(t => (int?)t.Number);
 
         // The revision also catches up by itself. The earlier data is back only if its key is, or if a restore has bumped the revision.
         bool mayHaveCaughtUp = (latest.IsOpen && hadKey) || (!isSameId && last is not null);
@@ -114,7 +116,9 @@ internal sealed partial record ClusterHistory
                 return $"it lacks the key {ClusterUid.Key}, which {withKey.Source} shows to have existed";
             }
 
-            return Revisions.FirstOrDefault(known => known.Timeline is { IsOpen: true } open && timeline.Accepted.Is(open.Parent)) is { } witness
+            KnownRevision? witness =
+                Revisions.FirstOrDefault(known => known.Timeline is { IsOpen: true } open && timeline.Accepted.Is(open.Parent));
+            return witness is not null
                 ? $"it was below an earlier revision or lacked the key {ClusterUid.Key}, as {witness.Source} shows"
                 : $"it runs with the cluster ID {clusterId}, but a restore has replaced that ID with {timeline.Accepted.ClusterId}";
         }

@@ -47,7 +47,8 @@ internal static class OldPeers
         string AddressOf(string host) => request.Original?.Members.FirstOrDefault(m => m.DnsName == host)?.Address ?? host;
     }
 
-    public static bool IsInTopology(EtcdTopology topology, string host) => topology.Members.Any(m => m.Address == host || m.DnsName == host);
+    public static bool IsInTopology(EtcdTopology topology, string host)
+        => topology.Members.Any(m => m.Address == host || m.DnsName == host);
 
     // If the operator has edited the addresses in the topology file, only the staging folder still lists the old hosts.
     private static IEnumerable<OldPeer> InTopologies(ClusterFacts facts, RestoreRequest request)

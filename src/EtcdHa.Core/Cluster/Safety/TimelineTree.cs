@@ -11,7 +11,8 @@ internal sealed class TimelineTree
     public TimelineTree(IEnumerable<Timeline?> known)
     {
         Timeline[] all = [.. known.OfType<Timeline>().Distinct().SelectMany(timeline => timeline.Lineage)];
-        _accepted = [.. all.Where(timeline => !timeline.IsOpen).GroupBy(timeline => timeline.Name).Select(same => same.MaxBy(t => t.Depth)!)];
+        _accepted =
+            [.. all.Where(timeline => !timeline.IsOpen).GroupBy(timeline => timeline.Name).Select(same => same.MaxBy(t => t.Depth)!)];
         _open = [.. all.Where(timeline => !_accepted.Any(timeline.Is)).DistinctBy(timeline => timeline.Name)];
     }
 
@@ -24,7 +25,9 @@ internal sealed class TimelineTree
     /// <summary>Returns the heads to which a cluster ID leads through the restores that stopped their parent.</summary>
     public IEnumerable<Timeline> HeadsFrom(string clusterId) => Heads.Where(head => Continues(head, clusterId));
 
-    /// <summary>Returns the timeline of data of which only the cluster ID is known; null unless the ID has exactly one accepted timeline.</summary>
+    /// <summary>
+    /// Returns the timeline of data of which only the cluster ID is known; null unless the ID has exactly one accepted timeline.
+    /// </summary>
     public Timeline? OnlyOneWith(string clusterId) => _accepted.Where(t => t.ClusterId == clusterId).ToArray() is [var only] ? only : null;
 
     private static bool Ends(Timeline later, Timeline timeline)

@@ -35,7 +35,9 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
 
     public TimelineOrigin Origin { get; private init; }
 
-    /// <summary>For a restore, the revision of its source, or 0 if unknown. For a break, the highest known revision of the parent.</summary>
+    /// <summary>
+    /// For a restore, the revision of its source, or 0 if unknown. For a break, the highest known revision of the parent.
+    /// </summary>
     public long Revision { get; private init; }
 
     public string Name => Number == 0 ? ClusterId : string.Create(CultureInfo.InvariantCulture, $"{ClusterId}.{Number}");
@@ -60,7 +62,9 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
         }
     }
 
-    /// <summary>Parses the text of <see cref="ToString"/>. Returns the ID's first timeline if the text is invalid or is for another ID.</summary>
+    /// <summary>
+    /// Parses the text of <see cref="ToString"/>. Returns the ID's first timeline if the text is invalid or is for another ID.
+    /// </summary>
     public static Timeline Parse(string? text, string clusterId)
     {
         Timeline? last = null;

@@ -111,7 +111,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
         StoredMembers? stored = await HostDatabase.MembersAsync(Context.Hosts, witness.Via, witness.DatabasePath, cancellationToken);
         Timeline? timeline = witness.Records.FirstOrDefault(record => record.ClusterId == witness.ClusterId)?.Timeline;
-        IReadOnlyDictionary<EtcdMember, EtcdEndpointHealth> answers = await Survey.QueryRunningAsync(outside, Survey.CheckAsync, cancellationToken);
+        IReadOnlyDictionary<EtcdMember, EtcdEndpointHealth> answers =
+            await Survey.QueryRunningAsync(outside, Survey.CheckAsync, cancellationToken);
         ObservedHost[] kept = [.. outside.Where(host => answers.GetValueOrDefault(host.Via)?.HasQuorum == true || !HasLeft(host))];
         Warnings.AddRange(kept.Select(host => $"{host.Via} is not in the member list, but it has data and was never removed, so the "
             + "topology keeps it. Run Get-EtcdCluster for the next steps."));
@@ -139,8 +140,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             return member;
         }
 
-        EtcdMember moved = LikeListedMember(EtcdClusterMember.At(member.Entry.Name, (url with { Host = address }).ToString()), keepsHostKeyPolicy: true);
-        await Survey.InspectAsync([moved], cancellationToken);
+        EtcdClusterMember moved = EtcdClusterMember.At(member.Entry.Name, (url with { Host = address }).ToString());
+        await Survey.InspectAsync([LikeListedMember(moved, keepsHostKeyPolicy: true)], cancellationToken);
         return Survey.HostAt(address) is { } found && found.MemberId == member.Entry.Id ? new(member.Entry, found.Via, found) : member;
     }
 

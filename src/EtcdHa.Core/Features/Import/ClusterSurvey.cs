@@ -76,8 +76,10 @@ internal sealed class ClusterSurvey(
         }
 
         HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
-        var probe = new PeerProbe(context, etcd, host.Via, await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken));
-        PeerAnswer?[] answers = await Task.WhenAll(addresses.Select(peer => probe.AskAsync(peer, host.ClientUrls[0].Port, cancellationToken)));
+        var probe =
+            new PeerProbe(context, etcd, host.Via, await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken));
+        PeerAnswer?[] answers =
+            await Task.WhenAll(addresses.Select(peer => probe.AskAsync(peer, host.ClientUrls[0].Port, cancellationToken)));
         return [.. answers.OfType<PeerAnswer>()];
     }
 

@@ -100,7 +100,9 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     private EtcdClusterMember[] NamedMembers(ObservedHost start)
     {
         bool hasSameCa = start.Trusts(Context.Staging.Files.ReadText(Context.Staging.CaCertificatePath));
-        EtcdTopology? guess = TopologyStore.FindStaged(Context.StagingPath) is { IsMemberListGuessed: true } staged && hasSameCa ? staged : null;
+        EtcdTopology? guess = TopologyStore.FindStaged(Context.StagingPath) is { IsMemberListGuessed: true } staged && hasSameCa
+            ? staged
+            : null;
         return
         [
             .. Given.Members.Skip(1).Select(member => EtcdClusterMember.At(member.Name, member.PeerUrl(Given))),

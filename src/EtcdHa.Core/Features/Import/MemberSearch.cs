@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
@@ -117,12 +118,9 @@ internal sealed class MemberSearch(
 
     private async Task<bool> HasStartedAgainAsync(ObservedHost host, CancellationToken cancellationToken)
     {
-        if (await HostDatabase.PositionAsync(context.Hosts, host.Via, host.DatabasePath, cancellationToken) is { Revision: <= KnownRevision.Empty })
-        {
-            return true;
-        }
-
-        return EtcdLog.ReportsOtherLeader(await context.Hosts.TryQueryAsync(host.Via, host.LogQuery, PeerHints.Timeout, cancellationToken) ?? "");
+        DataPosition? position = await HostDatabase.PositionAsync(context.Hosts, host.Via, host.DatabasePath, cancellationToken);
+        string? log = await context.Hosts.TryQueryAsync(host.Via, host.LogQuery, PeerHints.Timeout, cancellationToken);
+        return position?.Revision <= KnownRevision.Empty || EtcdLog.ReportsOtherLeader(log ?? "");
     }
 
     private async Task<FoundList?> StoredListAsync(ObservedHost host, CancellationToken cancellationToken)
@@ -152,7 +150,8 @@ internal sealed class MemberSearch(
 
         bool IsOfStart(EtcdClusterMember entry) => IsStart(entry.Host) && (entry.Name.Length == 0 || entry.Name == start.EffectiveName);
 
-        bool IsBetter(FoundList list) => own.Doubt is not null || list.Entries.Count > own.Entries.Count || (list.HasQuorum && !IsAnswering);
+        bool IsBetter(FoundList list)
+            => own.Doubt is not null || list.Entries.Count > own.Entries.Count || (list.HasQuorum && !IsAnswering);
 
         bool HasRemovedStart(FoundList list) => list.HasQuorum && !IsAnswering && list.ClusterId == own.ClusterId
             && list.Entries.Any(entry => own.Entries.Concat(start.InitialMembers).Any(known => known.Host == entry.Host));

@@ -114,7 +114,9 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     public string DataDirectory => WithDataDirectory.DataDirectory;
 
-    /// <summary>The members in --initial-cluster. etcd reads the flag only at its first start, so it does not prove a member list.</summary>
+    /// <summary>
+    /// The members in --initial-cluster. etcd reads the flag only at its first start, so it does not prove a member list.
+    /// </summary>
     public IReadOnlyList<EtcdClusterMember> InitialMembers => EtcdClusterMember.ListOf(Settings["initial-cluster"] ?? "");
 
     /// <summary>The query for the last errors in etcd's log.</summary>

@@ -23,7 +23,9 @@ internal sealed record BackupChoice(string ClusterName, Func<string, string> Com
     /// <summary>The record in the staging folder, if any.</summary>
     public ClusterRecord? Staged { get; init; }
 
-    /// <summary>Whether the restore replaces a running cluster. The operator has then decided against the data from after a break.</summary>
+    /// <summary>
+    /// Whether the restore replaces a running cluster. The operator has then decided against the data from after a break.
+    /// </summary>
     public bool RollsBack { get; init; }
 
     /// <exception cref="EtcdStagingException"><c>RestoreBackupNotFound</c>, <c>RestoreBackupAmbiguous</c>,

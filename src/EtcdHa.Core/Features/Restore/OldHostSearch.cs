@@ -28,9 +28,13 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     ];
 
     private PlacedCertificate? SavedCa
-        => request is { SnapshotPath: { } path, SourceCluster: null } && new BackupFiles(path).CaCertificatePath is var saved && File.Exists(saved)
-            ? new(WorkstationFile.Read(saved), default)
-            : null;
+    {
+        get
+        {
+            string? saved = request is { SnapshotPath: { } path, SourceCluster: null } ? new BackupFiles(path).CaCertificatePath : null;
+            return File.Exists(saved) ? new(WorkstationFile.Read(saved), default) : null;
+        }
+    }
 
     private ClusterIdentity Cluster
     {
@@ -64,9 +68,10 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     {
         EtcdTopology? staged = TopologyStore.FindStaged(context.StagingPath);
         ClusterFacts facts = context.Guard?.Facts ?? new(context.Topology, new(context.StagingPath), [], context.Clock.GetUtcNow());
+        string database = HostDatabase.PathOf(context.Topology);
         InspectedHost[] hosts = await Task.WhenAll(state.Hosts.Values.Select(async host => !host.Data.HasMember ? host : host with
         {
-            StoredMembers = await HostDatabase.MembersAsync(context.Hosts, host.Member, HostDatabase.PathOf(context.Topology), cancellationToken),
+            StoredMembers = await HostDatabase.MembersAsync(context.Hosts, host.Member, database, cancellationToken),
         }));
         return facts with
         {
@@ -139,7 +144,8 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         }
 
         EtcdMember byAddress = old with { Name = old.Address };
-        InspectedHost? host = await context.Hosts.TryQueryAsync(byAddress, InspectedHost.Query(Original, old), LoginTimeout, cancellationToken);
+        InspectedHost? host =
+            await context.Hosts.TryQueryAsync(byAddress, InspectedHost.Query(Original, old), LoginTimeout, cancellationToken);
         await context.Hosts.CloseAsync(byAddress);
         return host;
     }
@@ -215,7 +221,10 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
 
     // A cluster that has got a new UID since the topology was written still serves the same clients.
     private Ownership OwnerOf(InspectedHost host)
-        => Cluster.Owns(host.Identity) is var owner && owner == Ownership.Foreign && Cluster.HasSameIdAndCa(host.Identity) ? Ownership.Unknown : owner;
+    {
+        Ownership owner = Cluster.Owns(host.Identity);
+        return owner == Ownership.Foreign && Cluster.HasSameIdAndCa(host.Identity) ? Ownership.Unknown : owner;
+    }
 
     private bool HasToken(InspectedHost host) => EtcdIds.AreUnique(Original) && host.Etcd.Settings is { } settings
         && settings["name"] == host.Member.Name && settings[MemberArguments.InitialClusterToken] == Original.InitialClusterToken;

@@ -55,7 +55,8 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
         if (All.Where(host => host.State == OldHostState.Silent).ToArray() is [_, ..] silent)
         {
             throw new EtcdClusterException(
-                EtcdError.RestorePeerSilent, topology, AddressesOf(silent), string.Join(" and ", silent.Select(h => h.Peer.Source).Distinct()),
+                EtcdError.RestorePeerSilent, topology, AddressesOf(silent),
+                string.Join(" and ", silent.Select(h => h.Peer.Source).Distinct()),
                 string.Join(", ", silent.Select(host => CommandText.Argument(host.Address))))
             {
                 Subject = topology,

@@ -33,7 +33,8 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
     /// <summary>How the snapshot is related to the cluster's timeline; null unless it is part of one of the cluster's backups.</summary>
     public Relation? SourceRelation => OwnBackup is { } backup ? History.RelationOf(backup) : null;
 
-    private KnownRevision? OwnBackup => source.Backup is { } backup && Owner == Ownership.Ours && !request.IsCopy ? KnownRevision.Of(backup) : null;
+    private KnownRevision? OwnBackup
+        => source.Backup is { } backup && Owner == Ownership.Ours && !request.IsCopy ? KnownRevision.Of(backup) : null;
 
     private ClusterHistory History => field ??= ReadHistory();
 
@@ -95,8 +96,9 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
     private ClusterHistory ReadHistory()
     {
         ClusterFacts? facts = context.Guard?.Facts;
+        bool areHostsCurrent = facts is { HasMostRecords: true } or { HasQuorum: true };
         bool hasNeighbors = source.Backup is not null && !request.IsCopy;
         return (facts?.History ?? new(Restored)).With(hasNeighbors ? BackupFiles.FindIn(Path.GetDirectoryName(source.Backup!.Path)!) : [])
-            .At(facts?.ClusterId ?? context.Topology.ClusterId, followsRestores: facts is not ({ HasMostRecords: true } or { HasQuorum: true }));
+            .At(facts?.ClusterId ?? context.Topology.ClusterId, followsRestores: !areHostsCurrent);
     }
 }

@@ -221,9 +221,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         string staging = cluster.StagingPath;
         await using var work = new ClusterWork(
             cluster.Topology, cluster.Members, staging, ThrottleLimit, Activity, pipeline, connector, targets);
+        var etcd = new EtcdHealthClient();
         ClusterImporter importer = Refresh
-            ? new ClusterRefresh(work.Context, new EtcdHealthClient()) { SourceCluster = SourceCluster, ConfirmsMemberList = ConfirmMemberList }
-            : new FirstImport(work.Context, new EtcdHealthClient()) { KubernetesVersion = KubernetesVersion };
+            ? new ClusterRefresh(work.Context, etcd) { SourceCluster = SourceCluster, ConfirmsMemberList = ConfirmMemberList }
+            : new FirstImport(work.Context, etcd) { KubernetesVersion = KubernetesVersion };
         if (await importer.ObserveAsync(cancellationToken) is not { } found)
         {
             return;

@@ -421,7 +421,9 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
                 _ => null,
             });
         string arguments = $"-SnapshotPath {CommandText.Quote(snapshotPath)}{string.Concat(others)}";
-        return GivenTopology is { } topology ? CommandText.For(topology, "Restore-EtcdCluster", arguments) : $"Restore-EtcdCluster {arguments}";
+        return GivenTopology is { } topology
+            ? CommandText.For(topology, "Restore-EtcdCluster", arguments)
+            : $"Restore-EtcdCluster {arguments}";
     }
 
     // Sets the Topology property to the cluster that the restore creates, and adds what the restore must know about its origin.

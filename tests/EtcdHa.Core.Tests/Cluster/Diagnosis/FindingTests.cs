@@ -619,7 +619,8 @@ public sealed class FindingTests
             ["infra0", "infra1", "infra2", facts.Snapshots[0].Content.Path],
             status.NextSteps.Select(step => step.Parameters.GetValueOrDefault("FromMember") ?? step.Parameters["SnapshotPath"]));
         Assert.All(
-            status.NextSteps, step => Assert.Equal((EtcdActionCondition.DataIsUnwanted, true), (step.Condition, step.Parameters["Rollback"])));
+            status.NextSteps, step => Assert.Equal(
+                (EtcdActionCondition.DataIsUnwanted, true), (step.Condition, step.Parameters["Rollback"])));
     }
 
     [Fact]

@@ -68,7 +68,8 @@ public sealed class OtherToolFindingTests
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
         Assert.Equal(EtcdFindingId.SeparateClusters, Assert.Single(status.Findings, f => f.IsProblem).Id);
-        Assert.EndsWith("-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[^1].Command, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[^1].Command, StringComparison.Ordinal);
         Assert.All(status.NextSteps, step => Assert.Equal(EtcdActionCondition.DataIsUnwanted, step.Condition));
     }
 

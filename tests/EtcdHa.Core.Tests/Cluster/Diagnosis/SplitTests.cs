@@ -81,7 +81,8 @@ public sealed class SplitTests
                 Healthy = othersHaveQuorum,
                 HasQuorum = othersHaveQuorum,
             },
-        EditList = (member, list) => [.. list.Select((entry, i) => entry with { Id = $"{i + 1}" }).Take(member == Topology.Members[0] ? 1 : 3)],
+        EditList =
+            (member, list) => [.. list.Select((entry, i) => entry with { Id = $"{i + 1}" }).Take(member == Topology.Members[0] ? 1 : 3)],
     });
 
     private static async Task<ClusterFacts> ObserveAsync(FakeHealth etcd)

@@ -28,7 +28,8 @@ public sealed class OldPeersTests
         => Assert.Equal((Peer, true), PeerOf(Facts(Down, host => host with { StoredMembers = new([], ["2"]) })));
 
     [Fact]
-    public void A_peer_that_a_healthy_cluster_no_longer_lists_may_be_silent() => Assert.Equal((Peer, true), PeerOf(Facts(ModelHost.Healthy)));
+    public void A_peer_that_a_healthy_cluster_no_longer_lists_may_be_silent()
+        => Assert.Equal((Peer, true), PeerOf(Facts(ModelHost.Healthy)));
 
     [Fact]
     public void The_quorum_of_a_guessed_member_list_does_not_show_that_a_peer_has_left()
@@ -63,7 +64,8 @@ public sealed class OldPeersTests
 
     private static EtcdSnapshotMember MemberAt(string id, string url) => new(id, "other") { PeerUrls = [url] };
 
-    private static RestoreRequest Restore(ClusterFacts facts) => new(facts.Topology.Members) { SnapshotPath = facts.Snapshots[0].Content.Path };
+    private static RestoreRequest Restore(ClusterFacts facts)
+        => new(facts.Topology.Members) { SnapshotPath = facts.Snapshots[0].Content.Path };
 
     private static (string Host, bool MayBeSilent) PeerOf(ClusterFacts facts)
         => OldPeers.Of(facts, Restore(facts)).Select(peer => (peer.Url.Host, peer.MayBeSilent)).Single();

@@ -127,7 +127,8 @@ public sealed partial class SafetyRulesTests
     {
         ClusterIdentity snapshot = ClusterIdentity.Of(SnapshotOf("earlier"), null);
 
-        Assert.Equal(Ownership.Ours, Facts(Prod, Host(Prod, 0) with { Records = [new(new(snapshot.Name), OwnUid, 0)] }).Identity.Owns(snapshot));
+        Assert.Equal(
+            Ownership.Ours, Facts(Prod, Host(Prod, 0) with { Records = [new(new(snapshot.Name), OwnUid, 0)] }).Identity.Owns(snapshot));
     }
 
     [Fact]

@@ -78,7 +78,8 @@ public sealed partial class SafetyRulesTests
     public void A_host_that_missed_a_restore_can_be_repaired_or_uninstalled_and_is_not_started()
     {
         ClusterFacts facts =
-            WithQuorum(Facts(Prod, Host(Prod, 0), Host(Prod, 1), Host(Prod, 2, clusterId: 0xB) with { Records = [new(new("b"), OwnUid, 1)] }));
+            WithQuorum(
+                Facts(Prod, Host(Prod, 0), Host(Prod, 1), Host(Prod, 2, clusterId: 0xB) with { Records = [new(new("b"), OwnUid, 1)] }));
 
         Assert.Null(Refusal(facts, RepairMember, 2));
         Assert.Null(Refusal(facts, Stop, 2));

@@ -56,7 +56,8 @@ internal static class TimelineCases
             ],
             "1 no-key", "c,c.6:break:90", [6, 7]),
         ["a member without a leader lags behind"] = new(["90"], ["80", "90"], "50 no-leader", "c", []),
-        ["backups without a leader displace no others"] = new(["90"], ["80", "90", "95 no-leader", "96 no-leader"], "97 no-leader", "c", [95]),
+        ["backups without a leader displace no others"] =
+            new(["90"], ["80", "90", "95 no-leader", "96 no-leader"], "97 no-leader", "c", [95]),
         ["the leader is back"] = new(["90"], ["80", "90", "85 no-leader"], "99", "c", [80, 85]),
         ["a member without a leader has lost the key"] = new(["90"], ["80", "90"], "500 no-key no-leader", Broken, []),
         ["a restored cluster waits for its key"] = new(["90 b", $"0 {Restored} no-key"], [], "900 no-key", Restored, []),

@@ -17,7 +17,10 @@ public sealed class TimelineTests
         TimelinePoint member = TimelinePoint.Parse(given.Member);
         EtcdBackup[] earlier = [.. given.Backups.Select(TimelinePoint.Parse).Select(BackupOf)];
         IEnumerable<ClusterRecord> records = given.Records.Select(TimelinePoint.Parse).Select(
-            record => new ClusterRecord(Timeline.Parse(record.Timeline, record.ClusterId), Uid, record.Revision) { HasUidKey = record.HasKey });
+            record => new ClusterRecord(Timeline.Parse(record.Timeline, record.ClusterId), Uid, record.Revision)
+            {
+                HasUidKey = record.HasKey,
+            });
 
         Timeline timeline = new ClusterHistory(new(Uid)).With("infra0", records).With(earlier)
             .TimelineOf("c", member.HasKey, member.HasLeader ? member.Revision : null);

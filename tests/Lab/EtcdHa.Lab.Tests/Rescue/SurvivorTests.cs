@@ -71,8 +71,8 @@ public sealed class SurvivorTests(OwnClusters clusters)
                 """);
 
             // A colleague's topology still has the host that the member had before.
-            File.WriteAllText(
-                folder.TopologyFile, File.ReadAllText(folder.TopologyFile).Replace(hosts[2].Address, hosts[3].Address, StringComparison.Ordinal));
+            string current = File.ReadAllText(folder.TopologyFile);
+            File.WriteAllText(folder.TopologyFile, current.Replace(hosts[2].Address, hosts[3].Address, StringComparison.Ordinal));
 
             Assert.Equal("LocalStateStale", folder.ErrorOf("T | Install-EtcdKubeletService -Member infra2"));
             EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();

@@ -105,7 +105,8 @@ public sealed class StackedRunbookTests : IDisposable
                 snapshot save /var/lib/etcd/night.db >&2
             base64 -w0 /var/lib/etcd/night.db
             """);
-        Succeed($"$null = New-Item backups -Type Directory; Set-Content backups/night.db ([Convert]::FromBase64String('{snapshot}')) -AsByteStream");
+        string backups = Directory.CreateDirectory($"{_workstation.Folder}/backups").FullName;
+        File.WriteAllBytes($"{backups}/night.db", Convert.FromBase64String(snapshot));
         First.Kubectl("create configmap later");
         First.Root($"{DamageDatabase}; kill -KILL $(pgrep -x etcd)");
         First.Root("until grep -qs panic /var/log/pods/kube-system_etcd-*/etcd/*.log; do sleep 1; done", timeoutSec: 180);
