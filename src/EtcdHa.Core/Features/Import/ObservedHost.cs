@@ -193,7 +193,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         HostQuery<InspectedHost> query = InspectedHost.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
         HostAnswer answer = await session.QueryAsync([query, KubeletFacts.Query, new HostQuery(Script)], cancellationToken);
         InspectedHost inspected = answer.Of(query);
-        if (inspected.Etcd is { Manifest: null, Stopped: null } && !answer.Rows("unit", 2).Any())
+        if (inspected.Etcd is { Manifest: null, Stopped: null, All.Count: 0 })
         {
             inspected = await WithManifestOfRestoreAsync(session, inspected, cancellationToken);
         }
