@@ -2,6 +2,7 @@ using System.Globalization;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -228,7 +229,7 @@ internal static class RestoreAdvice
     }
 
     private static bool IsDoubtful(ClusterFacts facts, InspectedHost host)
-        => facts.IsDamaged(host.Member) || facts.RevisionOf(host) is null;
+        => (facts.IsDamaged(host.Member) && !EtcdLog.ReportsLogDamage(host.Log)) || facts.RevisionOf(host) is null;
 
     // Returns the copies of the data that a restore can use at once, best first.
     private static Source[] Sources(Advice advice)
@@ -298,7 +299,7 @@ internal static class RestoreAdvice
 
     private static Proposal OfMember(Advice advice, EtcdMember survivor)
     {
-        // etcd also panics on a damaged write-ahead log, which the restore does not use.
+        // etcd also panics on a database that is only older than its write-ahead log.
         InspectedHost? unhealthy = advice.Facts.UidKeys.ContainsKey(survivor) ? null : advice.Facts.HostOf(survivor);
         string loss = unhealthy switch
         {

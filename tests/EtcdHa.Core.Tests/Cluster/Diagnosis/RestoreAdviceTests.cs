@@ -116,5 +116,14 @@ public sealed class RestoreAdviceTests
             step => Assert.Equal(("Restore-EtcdCluster", EtcdActionCondition.ProblemPersists), (step.Cmdlet, step.Condition)));
     }
 
+    [Fact]
+    public void The_database_of_a_member_with_a_damaged_log_comes_before_an_older_snapshot()
+    {
+        ClusterFacts facts = ModelFacts.Of(
+            new([new(Role.Voter, Data.Own, Pod.Exited)]), host => host with { Log = "discovery failed: walpb: crc mismatch" });
+
+        Assert.Equal("infra0", Steps(facts)[0].Parameters["FromMember"]);
+    }
+
     private static IReadOnlyList<EtcdAction> Steps(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps;
 }
