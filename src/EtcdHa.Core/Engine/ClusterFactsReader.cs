@@ -77,7 +77,8 @@ internal sealed class ClusterFactsReader(
         ClusterFacts facts = await WithDetailsAsync(await QueryAsync(inspecting, parts, cancellationToken), parts, cancellationToken);
 
         // Only the database shows which members the cluster has removed.
-        if (facts.OutsideList.Any() && facts.View.Endpoint is { } endpoint && facts.HostOf(endpoint) is { } serving)
+        bool needsRemoved = facts.OutsideList.Any() || facts.UnreachableOutsideList.Any();
+        if (needsRemoved && facts.View.Endpoint is { } endpoint && facts.HostOf(endpoint) is { } serving)
         {
             StoredMembers? stored =
                 await OrAsync(HostDatabase.MembersAsync(hosts, endpoint, HostDatabase.PathOf(topology), cancellationToken), _ => null);

@@ -27,8 +27,9 @@ internal static class ClusterRecorder
         {
             HostAnswer[] answers = await Task.WhenAll(locked.Select(member => context.Hosts.LockedSession(member)!
                 .QueryAsync([ClusterRecord.Query, ScheduledBackup.Query], cancellationToken)));
-            ClusterHistory history = HistoryOf(context, ClusterIdentity.Of(context.Topology), locked.Zip(answers));
-            EtcdQuorum quorum = (await context.ObserveAsync([], cancellationToken)).Quorum;
+            ClusterView view = await context.ObserveAsync([], cancellationToken);
+            ClusterHistory history = HistoryOf(context, ClusterIdentity.Of(context.Topology), view, locked.Zip(answers));
+            EtcdQuorum quorum = view.Quorum;
             IReadOnlyDictionary<EtcdMember, UidKey> keys =
                 await UidKey.ReadAllAsync(context.Etcd, quorum, context.Events.Verbose, cancellationToken);
             bool hasQuorum = quorum.Serving > 0;
@@ -47,14 +48,32 @@ internal static class ClusterRecorder
         }
     }
 
+    /// <summary>
+    /// Returns the history from which a record is made. A host outside the quorum counts only with its record of the running cluster ID:
+    /// its other records may be from another side of a split, and must not spread to the side that the operator keeps.
+    /// </summary>
     /// <param name="hosts">The answers to <see cref="ClusterRecord.Query"/> and <see cref="ScheduledBackup.Query"/>.</param>
     public static ClusterHistory HistoryOf(
-        ClusterContext context, ClusterIdentity cluster, IEnumerable<(EtcdMember Member, HostAnswer Answer)> hosts)
+        ClusterContext context, ClusterIdentity cluster, ClusterView view, IEnumerable<(EtcdMember Member, HostAnswer Answer)> hosts)
     {
         return ClusterHistory.Of(
             cluster,
             context.Staging.Record,
-            hosts.Select(host => (host.Member, host.Answer.Of(ClusterRecord.Query), host.Answer.Of(ScheduledBackup.Query))));
+            hosts.Select(host => (host.Member, RecordsOf(host.Member, host.Answer), host.Answer.Of(ScheduledBackup.Query))));
+
+        IReadOnlyList<ClusterRecord> RecordsOf(EtcdMember member, HostAnswer answer)
+            => view.Quorum.ClusterId is { } running && !view.IsHealthy(member)
+                ? [.. answer.Of(ClusterRecord.Query).Where(record => record.ClusterId == running)]
+                : answer.Of(ClusterRecord.Query);
+    }
+
+    /// <summary>Deletes the records that a host has of its earlier data, because it has joined the cluster.</summary>
+    public static async Task ForgetOthersAsync(
+        ClusterContext context, EtcdMember member, string clusterId, CancellationToken cancellationToken)
+    {
+        HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
+        (await session.ChangeAsync("delete old records", ClusterRecord.KeepOnlyScript(clusterId), WriteTimeout, cancellationToken))
+            .ThrowIfNotWritten();
     }
 
     /// <summary>

@@ -38,6 +38,10 @@ internal sealed record ClusterRecord(Timeline Timeline, string Uid, long Revisio
 
     public string WriteScript => $"{Functions}save_record {this}\n";
 
+    /// <summary>Returns the script that deletes a host's records of every other cluster ID.</summary>
+    public static string KeepOnlyScript(string clusterId)
+        => $"for record in {Folder}/*; do [ \"$record\" = {Folder}/{PosixShell.Quote(clusterId)} ] || rm -f -- \"$record\"; done\n";
+
     /// <summary>Parses the text of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
     public static ClusterRecord? Parse(string? text)
     {

@@ -7,17 +7,18 @@ namespace EtcdHa.Core.Host;
 
 /// <summary>The addresses at which a host's files and connections suggest other members. Only asking there can confirm one.</summary>
 /// <param name="Connected">The hosts that connect to the peer port.</param>
-/// <param name="Named">The hosts in peer URLs in the data files, the control plane endpoint, and the nodes with an etcd pod.</param>
-internal sealed record PeerHints(IReadOnlyList<string> Connected, IReadOnlyList<string> Named)
+/// <param name="Named">The hosts in peer URLs in the data files, and the nodes with an etcd pod.</param>
+/// <param name="Endpoints">The control plane endpoints. They may be a load balancer, or another name of this host.</param>
+internal sealed record PeerHints(IReadOnlyList<string> Connected, IReadOnlyList<string> Named, IReadOnlyList<string> Endpoints)
 {
     /// <summary>Longer than the limits within the script.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private const int MaxHints = 32;
 
-    public static PeerHints None { get; } = new([], []);
+    public static PeerHints None { get; } = new([], [], []);
 
-    public IEnumerable<string> All => Connected.Union(Named);
+    public IEnumerable<string> Peers => Connected.Union(Named);
 
     /// <param name="readsData">Whether to also search the data files, which takes several seconds for a large database.</param>
     public static HostQuery<PeerHints> Query(string dataDirectory, int peerPort, bool readsData) => new(
@@ -27,13 +28,16 @@ internal sealed record PeerHints(IReadOnlyList<string> Connected, IReadOnlyList<
             + ShellScript.Load("peer-hints.sh"),
         answer => new(
             Usable(answer.Values("socket").Select(AddressOfSocket).Concat(answer.Values("connected").Select(Address))),
-            Usable(answer.Values("node").Select(Address).Concat(answer.Values("url").Select(url => MemberUrl.Parse(url)?.Host)))));
+            Usable(answer.Values("node").Select(Address).Concat(answer.Values("url").Select(HostOf))),
+            Usable(answer.Values("endpoint").Select(HostOf))));
 
     private static string[] Usable(IEnumerable<string?> hosts) =>
     [
         .. hosts.OfType<string>().Where(host => Uri.CheckHostName(host) != UriHostNameType.Unknown && !MemberUrl.IsLocalHost(host))
             .Distinct().Take(MaxHints),
     ];
+
+    private static string? HostOf(string url) => MemberUrl.Parse(url)?.Host;
 
     private static string? Address(string text) => IPAddress.TryParse(text, out IPAddress? address) ? Text(address) : null;
 

@@ -36,6 +36,12 @@ internal static class DataFindings
         {
             Proposal keep = advice.Commands.KeepData().If(
                 EtcdActionCondition.PresentDataIsWanted, "the rollback was on purpose, or the earlier data is not needed");
+
+            // A member that is down may have the earlier data, so the cmdlet needs all members.
+            if (!advice.Allowed([keep]).Any())
+            {
+                keep = keep.After("Keep the present data. First start or replace the members that are down.") with { Request = null };
+            }
             yield return advice.Finding(
                 ClusterDataLost, Critical, null,
                 $"the cluster may have lost data: {broken.Evidence}. It now has {RestoreAdvice.PresentData(facts)}{ExpiryWarning(facts)}",

@@ -277,6 +277,16 @@ internal static class MemberFindings
     // its data was removed with etcdctl, or by --force-new-cluster.
     private static IEnumerable<Proposal> NotInCluster(Advice advice, EtcdMember member, EtcdMemberState state)
     {
+        if (advice.Facts.UnreachableOutsideList.Contains(member))
+        {
+            Proposal drop = advice.Commands.ConfirmMemberList() with { Description = "Drop the unreachable members from the topology." };
+            return
+            [
+                Proposals.Reconnect(member).Noting("The cluster has never removed that member, so it may have started again without data."),
+                drop.If(HostIsGone, $"{Proposals.HostsOf([.. advice.Facts.UnreachableOutsideList])} will not return"),
+            ];
+        }
+
         Proposal add = advice.Commands.Repair(member) with { Description = $"Add {member} to the cluster again." };
 
         // --force-new-cluster also removes members that have newer data. Such a member is never contacted, so its log shows no removal.

@@ -113,6 +113,13 @@ internal sealed partial record ClusterFacts
         }
     }
 
+    /// <summary>
+    /// The unreachable members that a cluster of one does not list, although it has never removed a member. Its only member may have
+    /// started again without data.
+    /// </summary>
+    public IEnumerable<EtcdMember> UnreachableOutsideList => Unreachable.Where(member => MemberList is [_] && View.Find(member) is null
+        && View.Endpoint is { } serving && HostOf(serving)?.StoredMembers is not { Removed.Count: > 0 });
+
     /// <summary>Whether other members contradict the member list, so that it cannot show the topology to be outdated.</summary>
     public bool IsMemberListDisputed => IsSplit || Unremoved.Any();
 

@@ -134,7 +134,7 @@ internal sealed partial record ClusterHistory(ClusterIdentity Cluster)
     private IEnumerable<KnownRevision> On(Timeline timeline) => Revisions.Where(known => timeline.Is(known.Timeline));
 
     private bool IsRolledBack(KnownRevision copy) => Current!.Lineage.TakeWhile(later => !later.Is(copy.Timeline))
-        .Any(later => later is { Origin: TimelineOrigin.Restore or TimelineOrigin.Fork, Revision: > 0 } && later.Revision < copy.Revision);
+        .Any(later => later.IsRestore && later.Revision < copy.Revision);
 
     // Such a copy was made after a break, although nothing had recorded the break yet.
     private bool HasLostKey(KnownRevision copy) => copy is { HasUidKey: false, Timeline.IsOpen: false }

@@ -59,7 +59,7 @@ internal static class OldPeers
                select new OldPeer(MemberUrl.Parse(member.PeerUrl(topology))! with { Host = member.Address }, "the earlier topology")
                {
                    Member = member,
-                   MayBeSilent = topology != original && IsListCurrent(facts),
+                   MayBeSilent = topology != original && facts is { HasQuorum: true, CurrentMemberList.Count: > 1, Break: null },
                };
     }
 
@@ -103,10 +103,8 @@ internal static class OldPeers
         where url is not null
         select new OldPeer(url, source) { Ids = [member.Id], MayBeSilent = mayBeSilent || HasLeft(facts, member.Id) };
 
-    // A member keeps its ID when it gets a new address.
-    private static bool HasLeft(ClusterFacts facts, string memberId) => IsListCurrent(facts)
-        || facts.Members.Any(host => host.MemberId == memberId || host.StoredMembers?.Removed.Contains(memberId) == true);
-
-    private static bool IsListCurrent(ClusterFacts facts)
-        => facts is { HasQuorum: true, CurrentMemberList: not null, Break: null, Topology.IsMemberListGuessed: false };
+    // A member keeps its ID when it gets a new address. A member list without it shows nothing, because the cluster may have started
+    // again without data.
+    private static bool HasLeft(ClusterFacts facts, string memberId)
+        => facts.Members.Any(host => host.MemberId == memberId || host.StoredMembers?.Removed.Contains(memberId) == true);
 }

@@ -45,6 +45,9 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
     /// <summary>Whether the timeline began with a break that the operator has not answered. It is never a parent.</summary>
     public bool IsOpen => Origin == TimelineOrigin.Break;
 
+    /// <summary>Whether the timeline began with a restore by EtcdHa. A restore by hand records no source revision.</summary>
+    public bool IsRestore => Origin is TimelineOrigin.Restore or TimelineOrigin.Fork && Revision > 0;
+
     /// <summary>This timeline, or the one before its open break.</summary>
     public Timeline Accepted => IsOpen ? Parent! : this;
 
@@ -100,10 +103,9 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
     /// <summary>Checks whether another timeline is this one or one of its ancestors.</summary>
     public bool Includes(Timeline other) => Lineage.Any(other.Is);
 
-    /// <summary>Checks whether a restore by EtcdHa has replaced a cluster ID. A restore by hand records no source revision.</summary>
+    /// <summary>Checks whether a restore by EtcdHa has replaced a cluster ID.</summary>
     public bool IsRestoredSince(string clusterId) => Lineage.Any(timeline => timeline.ClusterId == clusterId)
-        && Lineage.TakeWhile(timeline => timeline.ClusterId != clusterId)
-            .Any(later => later is { Origin: TimelineOrigin.Restore or TimelineOrigin.Fork, Revision: > 0 });
+        && Lineage.TakeWhile(timeline => timeline.ClusterId != clusterId).Any(later => later.IsRestore);
 
     /// <summary>Compares the names. Two records of one timeline may differ in what they know about its past.</summary>
     public bool Is(Timeline? other) => ClusterId == other?.ClusterId && Number == other.Number;

@@ -40,7 +40,7 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
                 $"The members have the cluster UID {uid}, but the topology has {topology.ClusterUid}. Run Get-EtcdCluster.");
         }
 
-        return new(view, ClusterRecorder.HistoryOf(context, cluster, hosts).With(backups), keys) { Id = id };
+        return new(view, ClusterRecorder.HistoryOf(context, cluster, view, hosts).With(backups), keys) { Id = id };
     }
 
     /// <summary>Checks whether a member still has the data that most members have lost.</summary>

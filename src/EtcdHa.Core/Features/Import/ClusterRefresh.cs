@@ -97,29 +97,40 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     // still see it, so it leaves the topology only if the cluster has removed it, or has replaced its data by a restore.
     private async Task<FoundMember[]> UnremovedAsync(FoundMember[] listed, ClusterIdentity known, CancellationToken cancellationToken)
     {
-        ObservedHost[] outside =
-        [
-            .. Survey.Hosts.Where(host => host is { PeerUrl: not null, MemberId: not null } && host.Name == host.Via.Name
-                && Given.Members.Contains(host.Via) && known.Owns(host.Identity) != Ownership.Foreign
-                && listed.Any(m => host.Trusts(m.Host?.Ca))
-                && listed.All(m => m.Host != host && m.Entry.Name != host.Name && !IsAt(host.Via, m.Entry))),
-        ];
-        if (outside.Length == 0 || listed.Select(m => m.Host).FirstOrDefault(host => host?.ClusterId is not null) is not { } witness)
+        EtcdMember[] unlisted = [.. Given.Members.Where(member => listed.All(m => m.Entry.Name != member.Name && !IsAt(member, m.Entry)))];
+        if (unlisted.Length == 0 || listed.Select(m => m.Host).FirstOrDefault(host => host?.ClusterId is not null) is not { } witness)
         {
             return [];
         }
+
+        ObservedHost[] outside =
+        [
+            .. unlisted.Select(member => Survey.HostAt(member.Address)).OfType<ObservedHost>().Where(
+                host => host is { PeerUrl: not null, MemberId: not null } && host.Name == host.Via.Name
+                    && known.Owns(host.Identity) != Ownership.Foreign && host.Trusts(witness.Ca) && listed.All(m => m.Host != host)),
+        ];
 
         StoredMembers? stored = await HostDatabase.MembersAsync(Context.Hosts, witness.Via, witness.DatabasePath, cancellationToken);
         Timeline? timeline = witness.Records.FirstOrDefault(record => record.ClusterId == witness.ClusterId)?.Timeline;
         IReadOnlyDictionary<EtcdMember, EtcdEndpointHealth> answers =
             await Survey.QueryRunningAsync(outside, Survey.CheckAsync, cancellationToken);
-        ObservedHost[] kept = [.. outside.Where(host => answers.GetValueOrDefault(host.Via)?.HasQuorum == true || !HasLeft(host))];
-        Warnings.AddRange(kept.Select(host => $"{host.Via} is not in the member list, but it has data and was never removed, so the "
-            + "topology keeps it. Run Get-EtcdCluster for the next steps."));
-        return [.. kept.Select(host => new FoundMember(EtcdClusterMember.At(host.Name!, host.PeerUrl!), host.Via, host))];
+
+        // An unreachable host shows nothing, but a cluster that has shrunk to one member has removed others, or was restored.
+        bool mayHaveStartedAgain = listed.Length == 1 && Given.Members.Count > 1 && stored is not { Removed.Count: > 0 }
+            && timeline?.IsRestoredSince(Given.ClusterId ?? "") != true && !ConfirmsMemberList;
+        FoundMember[] kept =
+        [
+            .. outside.Where(host => answers.GetValueOrDefault(host.Via)?.HasQuorum == true || !HasLeft(host))
+                .Select(host => new FoundMember(EtcdClusterMember.At(host.Name!, host.PeerUrl!), host.Via, host)),
+            .. unlisted.Where(member => mayHaveStartedAgain && Survey.HostAt(member.Address) is null)
+                .Select(member => new FoundMember(EtcdClusterMember.At(member.Name, member.PeerUrl(Given)), member, null)),
+        ];
+        Warnings.AddRange(kept.Select(member => $"{member.Via} is not in the member list, but was never removed, so the topology keeps it. "
+            + "Run Get-EtcdCluster for the next steps."));
+        return kept;
 
         bool HasLeft(ObservedHost host) => timeline?.IsRestoredSince(host.ClusterId!) == true
-            || (!answers.ContainsKey(host.Via) && stored?.Removed.Contains(host.MemberId) != false);
+            || (!answers.ContainsKey(host.Via) && (stored?.Removed.Contains(host.MemberId) ?? listed.Length > 1));
     }
 
     // A member with a DNS name keeps its peer URL when it gets a new host. The name may resolve only in the hosts' network.

@@ -83,6 +83,10 @@ internal sealed class ClusterSurvey(
         return [.. answers.OfType<PeerAnswer>()];
     }
 
+    /// <summary>Checks whether a TLS server listens at a peer URL.</summary>
+    public async Task<bool> ListensAsync(ObservedHost via, MemberUrl peerUrl, CancellationToken cancellationToken)
+        => await new PeerProbe(context, etcd, via.Via, credentials: null).CertificateAsync(peerUrl, cancellationToken) is not null;
+
     /// <summary>Queries the hosts on which etcd runs, and returns the answers of those that respond.</summary>
     public async Task<IReadOnlyDictionary<EtcdMember, T>> QueryRunningAsync<T>(
         IEnumerable<ObservedHost> hosts, Func<ObservedHost, CancellationToken, Task<T>> query, CancellationToken cancellationToken)

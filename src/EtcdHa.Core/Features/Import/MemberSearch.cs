@@ -44,7 +44,8 @@ internal sealed class MemberSearch(
             start.Via, PeerHints.Query(start.DataDirectory, OwnUrl.Port, readsData: !isPlain), PeerHints.Timeout, cancellationToken)
             ?? PeerHints.None;
         EtcdClusterMember[] configured = isPlain ? [] : Others([.. own.Entries, .. start.InitialMembers, .. named]);
-        string[] strangers = [.. hints.All.Where(host => !IsStart(host) && own.Entries.All(entry => entry.Host != host))];
+        string[] strangers =
+            [.. hints.Peers.Union(hints.Endpoints).Where(host => !IsStart(host) && own.Entries.All(entry => entry.Host != host))];
         PeerAnswer[] answers = await survey.AskPeersAsync(start, [.. configured.Select(e => e.Host!).Union(strangers)], cancellationToken);
         FoundList? better = Better(own, answers.Select(ListOf));
         if (better is null && own.Doubt is not null)
@@ -52,7 +53,13 @@ internal sealed class MemberSearch(
             better = Better(own, await StoredListsAsync(configured, cancellationToken));
         }
 
-        FoundList found = better ?? WithDoubts(own, configured, answers, [.. hints.Connected.Intersect(strangers)]);
+        if (better is null && own is { Doubt: null, Entries.Count: 1 })
+        {
+            string[] silent = [.. strangers.Except(answers.Select(answer => answer.Health.Member!.Address))];
+            own = own with { Doubt = await DoubtAboutSingleAsync(hints, silent, cancellationToken) };
+        }
+
+        FoundList found = better ?? WithSeparateMembers(own, configured, answers);
         if (found.Entries.All(entry => entry.Name != start.EffectiveName) && better is null && _failure is not null)
         {
             throw _failure;
@@ -157,8 +164,32 @@ internal sealed class MemberSearch(
             && list.Entries.Any(entry => own.Entries.Concat(start.InitialMembers).Any(known => known.Host == entry.Host));
     }
 
+    // An API server soon writes to a first node that has started again, so the revision no longer shows that.
+    private async Task<string?> DoubtAboutSingleAsync(PeerHints hints, string[] silent, CancellationToken cancellationToken)
+    {
+        // Monitoring connects to the peer port too, but has no such port itself.
+        string[] connected = [.. hints.Connected.Intersect(silent)];
+        bool[] listen =
+            await Task.WhenAll(connected.Select(host => survey.ListensAsync(start, OwnUrl with { Host = host }, cancellationToken)));
+        if (connected.Where((_, i) => listen[i]).FirstOrDefault() is { } peer)
+        {
+            return $"{peer} connects to the peer port of {start.HostName}, but is not in its member list";
+        }
+
+        // Peer URLs with names may be those of an etcd that runs in Kubernetes.
+        if (hints.Named.Intersect(silent).FirstOrDefault(host => IpLiteral.TryParse(host, out _)) is not { } named)
+        {
+            return null;
+        }
+
+        StoredMembers? stored = await HostDatabase.MembersAsync(context.Hosts, start.Via, start.DatabasePath, cancellationToken);
+        bool hasShrunk = stored?.Removed.Count > 0
+            || start.Records.Any(record => record.ClusterId == start.ClusterId && record.Timeline.Lineage.Any(t => t.IsRestore));
+        return hasShrunk ? null : $"files on {start.HostName} name a member at {named}, which does not answer and was never removed";
+    }
+
     // After a restore by hand on every node, no member list has more than one entry.
-    private FoundList WithDoubts(FoundList own, EtcdClusterMember[] configured, PeerAnswer[] answers, string[] connected)
+    private FoundList WithSeparateMembers(FoundList own, EtcdClusterMember[] configured, PeerAnswer[] answers)
     {
         EtcdClusterMember[] alone = Others(
             from answer in answers
@@ -166,12 +197,8 @@ internal sealed class MemberSearch(
             where answer.Members.Count == 1 && (start.ManagedBy == EtcdManager.Kubeadm || configured.Any(entry => entry.Host == host))
             let entry = answer.Members[0]
             select entry.HasDefaultUrl ? entry with { PeerUrls = [(OwnUrl with { Host = host }).ToString()] } : entry);
-        string? doubt = own.Doubt ?? (own.Entries.Count, alone, connected) switch
-        {
-            (1, [var other, ..], _) => $"{other.Name} runs a cluster of its own with the same CA",
-            (1, _, [var host, ..]) => $"{host} connects to the peer port of {start.HostName}, but is not in its member list",
-            _ => null,
-        };
+        string? doubt = own.Doubt
+            ?? (own.Entries.Count == 1 && alone is [var other, ..] ? $"{other.Name} runs a cluster of its own with the same CA" : null);
         return doubt is null ? own : own with
         {
             Doubt = doubt,

@@ -149,6 +149,13 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public async Task PromoteAsync(TimeSpan catchUp, CancellationToken cancellationToken)
     {
         string id = (await WaitForCatchUpAsync(catchUp, cancellationToken)).Id!;
+
+        // The host may have had another timeline. Its backup timer would report a break as soon as the member is a voter.
+        if (Topology.ClusterId is { } clusterId)
+        {
+            await ClusterRecorder.ForgetOthersAsync(context, Member, clusterId, cancellationToken);
+        }
+
         await _quorumGuard.ChangeMembersAsync(new LearnerPromoted(id), new(EtcdQuorumAction.Promote, Member), cancellationToken);
         await ObserveUntilAsync(IsHealthy, cancellationToken);
     }

@@ -48,7 +48,8 @@ internal sealed record BackupChoice(string ClusterName, Func<string, string> Com
         Timeline[] heads = own.Length > 0 ? own : [.. tree.Heads];
         IEnumerable<Timeline> breaks = RollsBack && own.Length > 0 ? [] : tree.Open.Where(open => heads.Any(head => head.Is(open.Parent)));
         EtcdBackup[] best = [.. heads.Concat(breaks).Select(BestOf).OfType<EtcdBackup>().Distinct()];
-        if (best is [var only])
+        bool hasOnlyDamaged = heads.Any(head => BestOf(head) is null && all.Any(backup => head.Is(KnownRevision.Of(backup).Timeline)));
+        if (best is [var only] && !hasOnlyDamaged)
         {
             return only.Path;
         }

@@ -91,7 +91,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             MemberUrl own = MemberUrl.Parse(host.Member.PeerUrl(topology))!;
             PeerHints? hints = await context.Hosts.TryQueryAsync(
                 host.Member, PeerHints.Query(topology.DataDirectory, own.Port, readsData: true), PeerHints.Timeout, cancellationToken);
-            return (hints?.All ?? []).Where(address => !OldPeers.IsInTopology(topology, address))
+            return (hints?.Peers ?? []).Where(address => !OldPeers.IsInTopology(topology, address))
                 .Select(address => new OldPeer(own with { Host = address }, $"the host of {host.Member}") { MayBeSilent = true });
         }));
         return found.SelectMany(peers => peers);
@@ -154,8 +154,10 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     private OldHostState StateOf(PeerAnswer answer, OldPeer peer)
     {
         bool hasKnownId = Cluster.ClusterIds.Contains(answer.Health.ClusterId) || peer.Ids.Contains(answer.Health.MemberId);
-        bool listsPlannedHost = answer.Members.Any(entry => entry.Host is { } host && OldPeers.IsInTopology(context.Topology, host));
-        if (!hasKnownId && !listsPlannedHost && Cluster.Owns(new(answer.Uid)) == Ownership.Foreign)
+        EtcdClusterMember[] planned = [.. answer.Members.Where(e => e.Host is { } host && OldPeers.IsInTopology(context.Topology, host))];
+        bool listsPlannedHost = planned.Length > 0;
+        bool isAlias = peer is { Member: null, Ids.Count: 0 } && planned.Any(entry => entry.Id == answer.Health.MemberId);
+        if (isAlias || (!hasKnownId && !listsPlannedHost && Cluster.Owns(new(answer.Uid)) == Ownership.Foreign))
         {
             return OldHostState.Gone;
         }

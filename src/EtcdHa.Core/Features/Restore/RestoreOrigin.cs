@@ -55,7 +55,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
             parent = chosen.Keep();
         }
 
-        return parent.Next(id, number: 0, StopsParent(state) ? TimelineOrigin.Restore : TimelineOrigin.Fork, sourceRevision);
+        return parent.Next(id, number: 0, StopsParent(state, parent) ? TimelineOrigin.Restore : TimelineOrigin.Fork, sourceRevision);
     }
 
     /// <summary>Checks that the data is the cluster's own, or that the operator has named its cluster.</summary>
@@ -86,11 +86,16 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
     }
 
     // A blank or silent host shows nothing about the parent, even at its address: a rehearsal may run in an isolated network.
-    private bool StopsParent(RestoreState state)
+    private bool StopsParent(RestoreState state, Timeline parent)
     {
-        int members = (request.Original ?? context.Topology).Members.Count;
-        int stopped = state.Hosts.Values.Count(host => context.Guard?.Facts.OwnerOf(host) == Ownership.Ours) + state.OldHosts.Empty.Count;
-        return QuorumRule.IsMajority(stopped, members);
+        // A guessed member list may lack most of the parent's members.
+        int inSource = context.Topology.IsMemberListGuessed ? state.Source.Content?.Members.Count ?? 0 : 0;
+        int members = Math.Max((request.Original ?? context.Topology).Members.Count, inSource);
+        return QuorumRule.IsMajority(state.Hosts.Values.Count(HasRunParent) + state.OldHosts.Empty.Count, members);
+
+        // An interrupted attempt has made a blank host one of the cluster's.
+        bool HasRunParent(InspectedHost host) => context.Guard?.Facts.OwnerOf(host) == Ownership.Ours
+            && (host.Restore is null || host.ClusterId == parent.ClusterId || host.Records.Any(record => record.Revision > 0));
     }
 
     private ClusterHistory ReadHistory()

@@ -14,7 +14,7 @@ timeout 20 cat -- "$data"*/member*/snap/*.snap "$data"*/member*/wal/*.wal "$data
     | sort | uniq -c | sort -rn | head -n 32 | sed 's/^ *[0-9]* /url|/'
 
 # The other API servers know all nodes. A load balancer may first choose this node's, which is down.
-sed -n 's/^ *server: *\(https:[^ ]*\).*/url|\1/p' /etc/kubernetes/admin.conf /etc/kubernetes/kubelet.conf 2>/dev/null || :
+sed -n 's/^ *server: *\(https:[^ ]*\).*/endpoint|\1/p' /etc/kubernetes/admin.conf /etc/kubernetes/kubelet.conf 2>/dev/null || :
 if [ -r /etc/kubernetes/admin.conf ] && command -v kubectl >/dev/null; then
     for _ in 1 2; do
         pods=$(timeout 4 kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw \

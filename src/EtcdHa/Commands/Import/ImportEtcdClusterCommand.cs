@@ -108,7 +108,10 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [Parameter(ParameterSetName = RefreshSet), ValidateNotNullOrEmpty]
     public string? SourceCluster { get; set; }
 
-    /// <summary>With -Refresh, confirms that a cluster with a guessed member list has no other members.</summary>
+    /// <summary>
+    /// With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable members that etcd does not
+    /// list.
+    /// </summary>
     [Parameter(ParameterSetName = RefreshSet)]
     public SwitchParameter ConfirmMemberList { get; set; }
 

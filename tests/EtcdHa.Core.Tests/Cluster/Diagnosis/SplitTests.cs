@@ -69,6 +69,21 @@ public sealed class SplitTests
         Assert.Equal(isDisputed, facts.IsMemberListDisputed);
     }
 
+    [Fact]
+    public async Task Unreachable_members_that_were_never_removed_leave_the_topology_only_if_they_are_gone()
+    {
+        ClusterFacts facts = await ObserveAsync(new FakeHealth
+        {
+            Answers = member => member == Topology.Members[0],
+            EditRow = row => row with { ClusterId = Topology.ClusterId, MemberId = "1", LeaderId = "1" },
+            EditList = (_, list) => [list[0] with { Id = "1" }],
+        });
+
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts with { Hosts = [facts.Hosts[0]] }).NextSteps;
+
+        Assert.Equal(HostIsGone, Assert.Single(steps, step => step.Cmdlet == "Import-EtcdCluster").Condition);
+    }
+
     private static Task<ClusterFacts> ObserveAsync(string firstId, bool othersHaveQuorum) => ObserveAsync(new FakeHealth
     {
         EditRow = row => row.Member == Topology.Members[0]

@@ -28,16 +28,8 @@ public sealed class OldPeersTests
         => Assert.Equal((Peer, true), PeerOf(Facts(Down, host => host with { StoredMembers = new([], ["2"]) })));
 
     [Fact]
-    public void A_peer_that_a_healthy_cluster_no_longer_lists_may_be_silent()
-        => Assert.Equal((Peer, true), PeerOf(Facts(ModelHost.Healthy)));
-
-    [Fact]
-    public void The_quorum_of_a_guessed_member_list_does_not_show_that_a_peer_has_left()
-    {
-        ClusterFacts facts = Facts(ModelHost.Healthy);
-
-        Assert.Equal((Peer, false), PeerOf(facts with { Topology = facts.Topology with { IsMemberListGuessed = true } }));
-    }
+    public void A_member_list_without_a_peer_does_not_show_that_it_was_removed()
+        => Assert.Equal((Peer, false), PeerOf(Facts(ModelHost.Healthy)));
 
     [Fact]
     public void A_peer_in_the_data_of_a_member_counts_for_a_restore_from_that_member()

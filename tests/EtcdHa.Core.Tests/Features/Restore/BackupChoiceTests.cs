@@ -39,6 +39,16 @@ public sealed class BackupChoiceTests
     public void A_rollback_uses_the_data_from_before_a_break_even_if_the_revision_has_overtaken_it()
         => Assert.Equal("/20.db", Choose("a", rollsBack: true, ["20 a", Emptied, "50 a,a.1:break:20"]));
 
+    [Fact]
+    public void A_rehearsal_is_not_chosen_because_the_backups_of_the_original_are_damaged()
+    {
+        EtcdBackup original = Backup("20 a", 0);
+        EtcdSnapshot damaged = original.Snapshot with { Findings = [new(EtcdSnapshotFault.ChecksumMismatch, "changed")] };
+
+        Assert.Throws<EtcdStagingException>(
+            () => new BackupChoice("prod", path => path).BestIn("/", [original with { Snapshot = damaged }, Backup(Rehearsal, 1)]));
+    }
+
     private static string Choose(string? clusterId, bool rollsBack, string[] backups)
     {
         BackupChoice choice = new("prod", path => $"restore {path}") { ClusterId = clusterId, RollsBack = rollsBack };
