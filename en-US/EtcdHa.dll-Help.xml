@@ -10201,7 +10201,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ConfirmMemberList</maml:name>
           <maml:description>
-            <maml:para>With -Refresh, confirms that a cluster with a guessed member list has no other members.</maml:para>
+            <maml:para>With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable members that etcd does not list.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10368,7 +10368,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ConfirmMemberList</maml:name>
         <maml:description>
-          <maml:para>With -Refresh, confirms that a cluster with a guessed member list has no other members.</maml:para>
+          <maml:para>With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable members that etcd does not list.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
