@@ -13,22 +13,23 @@ public sealed class SurvivorTests(OwnClusters clusters)
         using var cluster = new RescueCluster(row);
         Happen(row, cluster);
         LabHost[] peers = [.. cluster.Hosts.Skip(1)];
-        using IDisposable second = Faults.WithoutEtcdPorts(peers[0]);
-        using IDisposable third = Faults.WithoutEtcdPorts(peers[1]);
-        using var folder = OperatorFolder.Import(cluster.Root + "/operator", "");
-        string restore = folder.Succeed($"T | Get-EtcdCluster -BackupPath '{cluster.Root}'").As<EtcdClusterStatus>().Single().NextSteps
-            .First(step => step.Condition == EtcdActionCondition.NoOtherMemberExists).Command;
-        string lost = $"-LostMember {string.Join(", ", peers.Select(peer => peer.Address))}";
-        string undeclared = restore[..restore.IndexOf("-LostMember", StringComparison.Ordinal)]
-            + restore[restore.IndexOf("-ConfirmMemberList", StringComparison.Ordinal)..];
+        using var folder = OperatorFolder.Empty(cluster.Root + "/operator");
+        string restore;
+        using (Faults.WithoutEtcdPorts(peers[0]))
+        using (Faults.WithoutEtcdPorts(peers[1]))
+        {
+            folder.Succeed($"Import-EtcdCluster {OperatorFolder.SshTarget(cluster.Hosts[0])} -Name prod | Export-EtcdTopology ./etcd.yaml");
+            restore = folder.Succeed($"T | Get-EtcdCluster -BackupPath '{cluster.Root}'").As<EtcdClusterStatus>().Single().NextSteps
+                .First(step => step.Condition == EtcdActionCondition.NoOtherMemberExists).Command;
+            int lost = restore.IndexOf("-LostMember", StringComparison.Ordinal);
+            int confirmation = restore.IndexOf("-ConfirmMemberList", StringComparison.Ordinal);
 
-        Assert.Equal("RestoreMemberListGuessed", folder.ErrorOf(restore.Replace("-ConfirmMemberList", "", StringComparison.Ordinal)));
-        Assert.Equal("RestorePeerSilent", folder.ErrorOf(undeclared));
+            Assert.Equal("RestoreMemberListGuessed", folder.ErrorOf(restore.Remove(confirmation, "-ConfirmMemberList".Length)));
+            Assert.Equal("RestorePeerSilent", folder.ErrorOf(restore[..lost] + restore[confirmation..]));
+        }
 
-        second.Dispose();
-        third.Dispose();
         Assert.Single(LabClock.Poll(60, new Witness(cluster).HealthyClusters, found => found.Count == 1));
-        System.Management.Automation.ErrorRecord refusal = folder.Run($"{undeclared} {lost}").Errors[0];
+        System.Management.Automation.ErrorRecord refusal = folder.Run(restore).Errors[0];
         Assert.StartsWith("RestoreOriginalRunning,", refusal.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("Repair-EtcdMember", refusal.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
     }

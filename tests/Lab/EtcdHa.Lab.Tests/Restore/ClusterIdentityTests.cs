@@ -116,7 +116,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         using (Faults.WithoutEtcdPorts(hosts[0]))
         {
             using var rehearsal = OperatorFolder.Empty(root + "/rehearsal");
-            string rebuild = $"Restore-EtcdCluster -SnapshotPath ../backups -ClusterName prod -Address infra0={hosts[1].Address}";
+            string rebuild = $"Restore-EtcdCluster -SnapshotPath ../backups -ClusterName infra0 -Address infra0={hosts[1].Address}";
             Assert.Equal("RestorePeerSilent", rehearsal.ErrorOf(rebuild));
             rehearsal.Succeed($"{rebuild} -LostMember {hosts[0].Address}; T | Backup-EtcdCluster ../backups");
         }
@@ -124,7 +124,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[0].Ctl("ctl put kept yes");
         prod.Succeed("T | Backup-EtcdCluster ../backups; Remove-EtcdBackup ../backups -KeepLast 1");
         EtcdClusterStatus status = Status(prod, "-BackupPath ../backups");
-        prod.Succeed("T | Restore-EtcdCluster -SnapshotPath ../backups -ClusterName prod -Rollback");
+        prod.Succeed("T | Restore-EtcdCluster -SnapshotPath ../backups -ClusterName infra0 -Rollback");
 
         Assert.Contains(status.Findings, f => f is { Id: EtcdFindingId.BackupOfCopy, IsProblem: false });
         Assert.DoesNotContain(status.Findings, f => f.Id == EtcdFindingId.ClusterDataLost);
