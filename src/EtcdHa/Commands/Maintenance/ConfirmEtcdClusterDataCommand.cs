@@ -31,6 +31,11 @@ public sealed class ConfirmEtcdClusterDataCommand : ProcedureCommand
     private IReadOnlyList<EtcdBackup> _backups = [];
     private IReadOnlyList<SavedSnapshot> _snapshots = [];
 
+    /// <summary>The topology of the cluster, or the path of its file.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
+    public override EtcdTopology Topology { get; set; } = null!;
+
     /// <summary>
     /// The name of the cluster, as a safeguard against changing the wrong one. If the topology has no name, specify the member names,
     /// separated by commas.
