@@ -30,6 +30,7 @@ internal static class ErrorRecords
             [EtcdError.SnapshotUnpackFailed] = ErrorCategory.WriteError,
             [EtcdError.RestoreBackupNotFound] = ErrorCategory.ObjectNotFound,
             [EtcdError.RestoreBackupAmbiguous] = ErrorCategory.InvalidArgument,
+            [EtcdError.RestoreTimelineAmbiguous] = ErrorCategory.InvalidArgument,
             [EtcdError.SnapshotUnwritable] = ErrorCategory.WriteError,
             [EtcdError.SnapshotRenameFailed] = ErrorCategory.WriteError,
             [EtcdError.PathNotFileSystem] = ErrorCategory.InvalidData,

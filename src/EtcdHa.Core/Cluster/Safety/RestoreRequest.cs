@@ -147,7 +147,7 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     }
 
     // A stacked node is checked by NodeRefusal, and by kubeadm.
-    private static EtcdHaException? InPlaceRefusal(EtcdTopology topology, InspectedHost host)
+    private static EtcdHostException? InPlaceRefusal(EtcdTopology topology, InspectedHost host)
     {
         if (topology.ManagedBy != EtcdManager.EtcdHa || !RestoreRule.IsInPlace(topology))
         {

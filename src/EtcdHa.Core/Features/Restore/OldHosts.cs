@@ -31,6 +31,9 @@ internal sealed record OldHost(OldPeer Peer, OldHostState State)
 /// <summary>The hosts that the cluster had before a restore, and that the restored cluster does not use.</summary>
 internal sealed record OldHosts(IReadOnlyList<OldHost> All)
 {
+    /// <summary>What an operator who restores on new hosts may want instead.</summary>
+    public const string Alternatives = "For a drill, add -CopyName. To replace the host of one member, run Repair-EtcdMember -Address.";
+
     public static OldHosts None { get; } = new([]);
 
     /// <summary>The members that the restore must disable. They are named by their addresses, because their names have new hosts.</summary>
@@ -45,7 +48,7 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
         OldHost[] running = [.. All.Where(host => host.State == OldHostState.Running).OrderBy(host => host.Quorum is null)];
         if (running is [var first, ..])
         {
-            string state = $"{AddressesOf(running)}, {(first.Quorum is null ? "without a known quorum" : "with a quorum")}";
+            string state = $"etcd at {AddressesOf(running)} has {(first.Quorum is null ? "its data" : "a quorum")}";
             throw new EtcdClusterException(EtcdError.RestoreOriginalRunning, topology, state, Remedy(topology, stagingPath, running))
             {
                 Subject = topology,
@@ -77,7 +80,7 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
             + "these addresses in -LostMember.";
         if (import.Length == 0)
         {
-            return $"For a drill, add -CopyName. To replace the host of one member, run Repair-EtcdMember -Address instead. {replace}";
+            return $"{Alternatives} {replace}";
         }
 
         return running[0].Quorum is null

@@ -87,7 +87,8 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
             {
                 string endpoints = string.Join(", ", server.Host.ApiServer.Found.Manifest!.Servers);
                 throw new EtcdClusterException(
-                    EtcdError.RestoreOriginalRunning, Topology, $"the API server on {server.HostName} is ready, and uses {endpoints}");
+                    EtcdError.RestoreOriginalRunning, Topology, $"the API server on {server.HostName} is ready, and uses {endpoints}",
+                    $"{OldHosts.Alternatives} To replace the old cluster, shut down its hosts, and then run the command again.");
             }
         }
     }

@@ -7,7 +7,7 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Keeps the present data of a cluster that has gone back in time or has lost its UID key.</summary>
+/// <summary>Keeps the present data of a cluster that has gone back in time.</summary>
 /// <remarks>
 /// <para>Get-EtcdCluster reports ClusterDataLost if a cluster is below a revision that it had reached, or lacks the key
 /// /etcdha/cluster-uid. EtcdHa cannot know whether such a break is a loss, a rollback on purpose or a false alarm. If you need the earlier
