@@ -24,10 +24,9 @@ internal sealed class StackedNodes : IDisposable
     /// <param name="size">The number of nodes.</param>
     /// <param name="imageTag">By default the lab's newest etcd 3.5.</param>
     /// <param name="settings">More lines for the topology from which the manifests are generated.</param>
-    /// <param name="canBootstrap">Whether the first node starts an empty cluster if it loses its data, as after kubeadm init.</param>
     /// <param name="kubernetesVersion">By default the lab's.</param>
     public StackedNodes(
-        string root, int size = 3, string imageTag = "$lab.ImageTag", string settings = "", bool canBootstrap = true,
+        string root, int size = 3, string imageTag = "$lab.ImageTag", string settings = "",
         string kubernetesVersion = "$lab.KubernetesVersion")
     {
         Hosts = LabEnvironment.Hosts(size);
@@ -41,7 +40,7 @@ internal sealed class StackedNodes : IDisposable
         }
 
         Parallel.For(0, size, PrepareNode);
-        Init(canBootstrap);
+        Init();
         foreach (LabHost host in Hosts.Skip(1))
         {
             Join(host);
@@ -86,17 +85,10 @@ internal sealed class StackedNodes : IDisposable
             """);
     }
 
-    private void Init(bool canBootstrap)
+    private void Init()
     {
-        LabHost first = Hosts[0];
-        first.Root($"""
-            cp -p {Edited} {Edited}.init
-            sed -i /--initial-cluster-state=/d {Edited}.init
-            mv {Edited}.init {MemberData.Manifest}
-            """);
-        first.Settle();
-        first.Root(canBootstrap ? $"rm {Edited}" : $"mv {Edited} {MemberData.Manifest}");
-        first.Settle();
+        Hosts[0].Root($"sed -i /--initial-cluster-state=/d {Edited}; mv {Edited} {MemberData.Manifest}");
+        Hosts[0].Settle();
     }
 
     // etcd refuses a new member until the others have been connected for 5 s.

@@ -158,7 +158,8 @@ internal sealed class ClientIdentities(string staging)
         lock (_lock)
         {
             string? file = Directory.Exists(staging)
-                ? Directory.EnumerateFiles(staging, "healthcheck-client.crt", SearchOption.AllDirectories).Order().FirstOrDefault()
+                ? Directory.EnumerateFiles(staging, "healthcheck-client.crt", SearchOption.AllDirectories).Order()
+                    .FirstOrDefault(certificate => File.Exists(Path.ChangeExtension(certificate, ".key")))
                 : null;
             if (file is not null && File.ReadAllText(file) is string pem && !_seen.ContainsKey(pem))
             {

@@ -69,28 +69,66 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
     public bool AsksForNewHosts => Evidence.Contains(" / Set up new hosts for ", StringComparison.Ordinal);
 
     /// <summary>
-    /// Whether the condition holds after the faults have ended. All hosts are back then, except a host that the second cluster has taken.
+    /// Whether the conditions hold after the faults have ended. All hosts are back then, except a host that the second cluster has taken.
     /// </summary>
     /// <remarks>A problem persists if the operator has waited for the cluster, and it has not become healthy.</remarks>
-    public bool Holds(TopologyFile topology, Observation now, LabHost? gone, bool hasWaited, BackupRules backups)
+    public bool Holds(TopologyFile topology, Observation now, LabHost? gone, bool hasWaited, BackupRules backups, DataRules data)
     {
         LabHost[] hosts = [.. topology.Members.Where(member => Member.Length == 0 || member.Name == Member).Select(member => member.Host)];
+        bool hasOtherMember = now.MissingFrom(topology) is not null;
+        string[] lost = Values("LostMember");
+
+        // An action has only its last condition as a value, but its switches show the others.
+        if (!lost.All(IsLost) || (hasOtherMember && Command.Contains("-ConfirmMemberList", StringComparison.Ordinal)))
+        {
+            return false;
+        }
+
         return Condition switch
         {
             "None" or "MaintenanceIsFinished" or "NoNewerCopyExists" => true,
-            "SnapshotIsOfThisCluster" => backups.IsOwn(Command.Split("-SnapshotPath '")[1].Split('\'')[0]),
+            "SnapshotIsOfThisCluster" => backups.IsOwn(Values("SnapshotPath")[0]),
             "ChangedElsewhere" => !hosts.Contains(gone) && hosts.Any(host => now[host].HasData),
-            "HostIsGone" => hosts.Contains(gone),
+            "HostIsGone" => hosts.Contains(gone) || lost.Length > 0,
             "HostCanReturn" => !hosts.Contains(gone),
             "NotInstalled" => now.Acknowledged.Count == 0,
             "ProblemPersists" => hasWaited,
+            "OtherMemberExists" => hasOtherMember,
+            "NoOtherMemberExists" => !hasOtherMember && (LosesData || now.ServesData),
+
+            // The operator of a sequence wants the clients' writes, and nothing from a cluster that has started empty.
+            "PresentDataIsWanted" => now.ServesData,
+            "EarlierDataIsWanted" => !now.ServesData,
+            "DataIsUnwanted" => KeepsNewestData(topology, now, data),
 
             // The operator of a sequence keeps the present data, unless a restore has already replaced it.
             "ChangeIsUnwanted" => Finding == "RestoreUnfinished",
             "RestoreIsWanted" => !LosesData && !Command.Contains("<snapshot>", StringComparison.Ordinal),
-            _ => false,
+            "MemberIsUnwanted" or "OutageIsAcceptable" or "" => false,
+            _ => throw new NotSupportedException($"The sequences have no answer to the condition {Condition}."),
         };
+
+        bool IsLost(string name) => topology.Members.FirstOrDefault(member => member.Name == name) is { } named
+            ? named.Host == gone
+            : TopologyFile.HostAt(name) is var host && (now.Listed(host) is null || !now[host].HasData);
     }
 
     public override string ToString() => $"{Severity} {Finding} {Member} [{Condition}] {Command} ({Evidence})";
+
+    private bool KeepsNewestData(TopologyFile topology, Observation now, DataRules data)
+    {
+        long newest = now.Hosts.Keys.Max(data.RevisionHeldBy);
+        if (Values("FromMember") is [string survivor])
+        {
+            return newest > 0 && topology.Members.Any(member => member.Name == survivor && data.RevisionHeldBy(member.Host) == newest);
+        }
+
+        // A restore from a snapshot discards the data of all members. Any other action discards that of its targets.
+        IEnumerable<LabHost> discarded = topology.Members.Where(member => Targets.Contains(member.Name)).Select(member => member.Host);
+        return Targets.Count == 0 ? newest == 0 : now.ServesData && discarded.All(host => now[host].Data is null);
+    }
+
+    private string[] Values(string parameter) => Command.Split($" -{parameter} ") is [_, string rest]
+        ? [.. rest.Split(" -")[0].Split(", ").Select(value => value.Trim('\''))]
+        : [];
 }

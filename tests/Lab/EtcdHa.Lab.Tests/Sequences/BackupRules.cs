@@ -1,18 +1,22 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>
-/// Rule g: the best backup in each place is never deleted, and encrypted copies stay encrypted. Other clusters share the folder.
+/// Rule g: the best backup of each timeline in each place is never deleted, and encrypted copies stay encrypted. The observer tells
+/// timelines apart by etcd's cluster ID, which every restore changes. Other clusters and rehearsals share the folder.
 /// </summary>
 internal sealed class BackupRules(string folder, Clients clients)
 {
     // The revision of each snapshot that has been seen; 0 if the snapshot is from another cluster or from an empty bootstrap.
     private readonly Dictionary<string, long> _revisions = [];
-    private readonly Dictionary<LabHost, long> _bestOnHost = [];
+
+    // The highest revision of each cluster ID.
+    private readonly Dictionary<string, long> _bestInFolder = [];
+    private readonly Dictionary<LabHost, Dictionary<string, long>> _bestOnHost = [];
     private readonly HashSet<LabHost> _encrypting = [];
-    private long _bestInFolder;
 
     public long BestInFolder => Snapshots.Select(RevisionOf).DefaultIfEmpty().Max();
 
@@ -23,17 +27,20 @@ internal sealed class BackupRules(string folder, Clients clients)
 
     public bool IsOwn(string snapshot) => RevisionOf(snapshot) > 0;
 
-    public long BestOn(LabHost host) => _bestOnHost.GetValueOrDefault(host);
+    public long BestOn(LabHost host) => _bestOnHost.GetValueOrDefault(host)?.Values.DefaultIfEmpty().Max() ?? 0;
 
-    /// <summary>Runs an action that saves backups of another cluster in the folder.</summary>
-    public void AddForeign(Action backUp)
+    /// <summary>Runs an action that saves backups of another cluster in the folder, and returns their paths.</summary>
+    public string[] AddForeign(Action backUp)
     {
         string[] before = Snapshots;
         backUp();
-        foreach (string snapshot in Snapshots.Except(before))
+        string[] added = [.. Snapshots.Except(before)];
+        foreach (string snapshot in added)
         {
             _revisions[snapshot] = 0;
         }
+
+        return added;
     }
 
     public void HostWasReinstalled(LabHost host)
@@ -49,15 +56,12 @@ internal sealed class BackupRules(string folder, Clients clients)
             return;
         }
 
-        ViolationException.ThrowIf(
-            BestInFolder < _bestInFolder, "g", $"the backup with revision {_bestInFolder} was deleted from the folder");
-        _bestInFolder = BestInFolder;
+        RequireKept("the folder", _bestInFolder, Snapshots.Where(IsOwn).ToLookup(ClusterIdOf, RevisionOf));
         foreach (HostFacts host in now.Hosts.Values.Where(host => host.IsReachable))
         {
-            long best = host.Backups.Select(name => RevisionOf(host.Host, name)).DefaultIfEmpty().Max();
-            ViolationException.ThrowIf(
-                best < BestOn(host.Host), "g", $"the backup with revision {BestOn(host.Host)} was deleted from {host.Host}");
-            _bestOnHost[host.Host] = best;
+            _bestOnHost.TryAdd(host.Host, []);
+            ILookup<string, long> revisions = host.Backups.ToLookup(name => name.Split('-')[0], name => RevisionOf(host.Host, name));
+            RequireKept(host.Host.Name, _bestOnHost[host.Host], revisions);
             bool wasEncrypting = _encrypting.Remove(host.Host);
             ViolationException.ThrowIf(
                 wasEncrypting && host is { CopiesBackups: true, EncryptsCopies: false }, "g",
@@ -71,6 +75,23 @@ internal sealed class BackupRules(string folder, Clients clients)
 
     // The first write is in every backup of the cluster. Its key is followed by the tag of the next field in etcd's record.
     private string FirstKey => clients.Acknowledged[0].Key + "\u0010";
+
+    private static void RequireKept(string place, Dictionary<string, long> best, ILookup<string, long> revisions)
+    {
+        foreach (string clusterId in best.Keys.Union(revisions.Select(timeline => timeline.Key)).ToArray())
+        {
+            long before = best.GetValueOrDefault(clusterId);
+            best[clusterId] = revisions[clusterId].DefaultIfEmpty().Max();
+            ViolationException.ThrowIf(best[clusterId] < before, "g", $"the backup with revision {before} was deleted from {place}");
+        }
+    }
+
+    // A killed command may have saved only the snapshot.
+    private static string ClusterIdOf(string snapshot)
+    {
+        string details = Path.ChangeExtension(snapshot, "cluster/backup.json");
+        return File.Exists(details) ? (string)JsonNode.Parse(File.ReadAllText(details))!["clusterId"]! : "";
+    }
 
     private long RevisionOf(string snapshot)
     {

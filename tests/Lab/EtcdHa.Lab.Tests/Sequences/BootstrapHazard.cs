@@ -13,11 +13,16 @@ internal sealed class BootstrapHazard(int initialSize, InjectedFaults faults)
     /// <summary>Records a fault that is about to be injected. Returns whether an empty bootstrap is now possible.</summary>
     public bool Record(string fault, LabHost[] targets, Observation now)
     {
-        _wiped.RemoveWhere(host => !MayBootstrap(now[host]) || now[host].Data is not null);
+        if (fault == "wipe" && now.Voters is [var only] && targets.Contains(only) && now[only].StartsAlone)
+        {
+            return true;
+        }
+
+        _wiped.RemoveWhere(host => !now[host].MayBootstrap || now[host].Data is not null);
         bool hasLog = _wiped.Any(host => now[host].HasData);
         if (fault == "wipe")
         {
-            _wiped.UnionWith(targets.Where(host => MayBootstrap(now[host])));
+            _wiped.UnionWith(targets.Where(host => now[host].MayBootstrap));
         }
 
         bool hasWitness = now.Serving.Select(facts => facts.Host).Except(targets).Any(IsWitness);
@@ -34,8 +39,4 @@ internal sealed class BootstrapHazard(int initialSize, InjectedFaults faults)
         bool IsWitness(LabHost host)
             => IsUnaffected(host) && _wiped.All(other => now[other].Manifest.Contains($"//{host.Address}:", StringComparison.Ordinal));
     }
-
-    // kubeadm init leaves out the flag, and etcd's default is "new".
-    private static bool MayBootstrap(HostFacts host)
-        => host.Manifest.Length > 0 && !host.Manifest.Contains("state=existing", StringComparison.Ordinal);
 }

@@ -41,6 +41,10 @@ internal sealed class Clients : IDisposable
     /// <summary>The sets of hosts whose client port was closed or unreachable at the same moment.</summary>
     public ConcurrentQueue<LabHost[]> Outages { get; } = [];
 
+    /// <summary>The first node of kubeadm, from its wipe until it serves the cluster's data again; otherwise null. That node starts an
+    /// empty cluster of its own, so the writes through it are not recorded.</summary>
+    public LabHost? WipedFirstNode { get; set; }
+
     public void Dispose()
     {
         _stop.Cancel();
@@ -55,10 +59,11 @@ internal sealed class Clients : IDisposable
         {
             string key = Prefix + Interlocked.Increment(ref _count);
             Write? earlier = _newest;
+            bool isMember = host != WipedFirstNode;
             (string? error, ulong clusterId, long revision) = await endpoint.PutAsync(key, TimeSpan.FromSeconds(1), _stop.Token);
             lock (_lock)
             {
-                if (error is null)
+                if (error is null && isMember && host != WipedFirstNode)
                 {
                     Record(new(key, host, clusterId, revision), earlier);
                 }

@@ -33,8 +33,18 @@ internal sealed record Call(
     /// <summary>The topology file after the command.</summary>
     public Func<TopologyFile> Current { get; init; } = () => Topology;
 
-    public string RestoreOptions => "-ClusterName prod"
-        + (Unreachable.Length == 0 ? "" : $" -LostMember {string.Join(", ", Unreachable.Select(member => member.Name))}");
+    public string RestoreOptions
+    {
+        get
+        {
+            // The snapshot may name hosts that have left the cluster since.
+            IEnumerable<LabHost> left = SavedMembers.Select(saved => saved.Host).Except(Topology.Members.Select(member => member.Host))
+                .Where(host => Before.Listed(host) is null);
+            string[] lost = [.. Unreachable.Select(member => member.Name), .. left.Select(host => host.Address)];
+            return "-ClusterName prod" + (lost.Length == 0 ? "" : $" -LostMember {string.Join(", ", lost)}")
+                + (Topology.IsGuessed && Before.MissingFrom(Topology) is null ? " -ConfirmMemberList" : "");
+        }
+    }
 
     /// <summary>The members in the topology that was saved with the snapshot.</summary>
     public IReadOnlyList<Member> SavedMembers

@@ -41,6 +41,7 @@ internal static class Commands
             c => $"T | Optimize-EtcdDatabase -Member {c.Member.Name} -Offline -MinimumFree 0 -MinimumFreePercent 0 -Pause 0",
             NothingToObserve),
         new("clear-alarm", 1, 2, _ => "T | Clear-EtcdAlarm -Recover", (_, after) => after.Serving.All(host => !host.Status!.HasAlarm)),
+        new("keep-data", 1, 1, KeepData, NothingToObserve),
         new("unlock", 1, 1, c => "T | Unlock-EtcdHost" + c.MemberOption, NothingToObserve),
 
         // One host stays free, so that a member can always be replaced.
@@ -112,6 +113,10 @@ internal static class Commands
 
     private static string SetFlag(Call call) => $"$t = T; $t.ExtraArgs = [EtcdHa.EtcdNameValue[]] @('max-wals={call.Number + 10}'); "
         + "$t | Export-EtcdTopology ./etcd.yaml -Force";
+
+    // The operator never accepts an empty cluster.
+    private static string? KeepData(Call call)
+        => call.Before.ServesData ? $"T | Confirm-EtcdClusterData -ClusterName prod -BackupPath '{call.Backups}'" : null;
 
     private static string? RestoreOnNewHosts(Call call)
     {

@@ -19,6 +19,9 @@ internal sealed class DataRules(Clients clients)
     /// <summary>Whether faults may have started an empty cluster that has not been restored yet.</summary>
     public bool MayBeEmptied => _emptied is not null;
 
+    /// <summary>Whether faults may have made a running cluster lose writes.</summary>
+    public bool MayHaveLostWrites => MayBeEmptied || _destroyed.Count > 0;
+
     public long RevisionHeldBy(LabHost host) => _held.GetValueOrDefault(host);
 
     public void EmptyBootstrapIsPossible(Observation before)
@@ -68,6 +71,7 @@ internal sealed class DataRules(Clients clients)
         foreach (HostFacts host in serving)
         {
             ServedData data = host.Data!;
+            ViolationException.ThrowIf(data.Keys.ContainsKey(Rehearsal.Key), "g", $"{host.Host} serves the data of a rehearsal");
             Write[] lost =
                 [.. now.Acknowledged.Where(write => data.Keys.GetValueOrDefault(write.Key) != write.Revision && IsRequired(write, data))];
             ViolationException.ThrowIf(

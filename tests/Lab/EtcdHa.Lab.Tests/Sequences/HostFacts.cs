@@ -20,6 +20,12 @@ internal sealed record HostFacts(LabHost Host)
     /// <summary>The manifest's flags that start with --initial-cluster; empty if there is no manifest.</summary>
     public string Manifest => Value("manifest");
 
+    /// <summary>Whether etcd starts a cluster of one when it has no data, as on the node of kubeadm init.</summary>
+    public bool StartsAlone => MayBootstrap && !Manifest.Contains(',', StringComparison.Ordinal);
+
+    /// <summary>Whether the manifest has initial-cluster-state=new. kubeadm init leaves out the flag, and that is etcd's default.</summary>
+    public bool MayBootstrap => Manifest.Length > 0 && !Manifest.Contains("state=existing", StringComparison.Ordinal);
+
     public bool HasData => Value("wal").Length > 0;
 
     public bool HasBackupTimer => Value("timer").Length > 0;

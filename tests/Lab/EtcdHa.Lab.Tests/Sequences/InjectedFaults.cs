@@ -155,6 +155,7 @@ internal sealed class InjectedFaults(string root, string staging, string backups
     }
 
     // A certificate expires both on the host and in the staging folder. During a CA rotation, the staged CA may not be its issuer.
+    // After an import, the staging folder lacks its key.
     private void Expire(LabHost host)
     {
         using var ca = X509Certificate2.CreateFromPem(File.ReadAllText(staging + "/pki/etcd/ca.crt"));
@@ -163,7 +164,7 @@ internal sealed class InjectedFaults(string root, string staging, string backups
             string path = "/etc/kubernetes/pki/etcd/" + name;
             string pem = host.TryRoot("cat " + path).Output;
             string? staged = Directory.GetFiles(staging, name, SearchOption.AllDirectories).FirstOrDefault(f => File.ReadAllText(f) == pem);
-            if (staged is not null && IsIssuedBy(ca, pem))
+            if (staged is not null && File.Exists(Path.ChangeExtension(staged, "key")) && IsIssuedBy(ca, pem))
             {
                 DateTimeOffset now = DateTimeOffset.UtcNow;
                 string expired = Reissued.By(staging, Path.ChangeExtension(staged, null), now.AddDays(-365), now.AddMinutes(-10));

@@ -16,6 +16,9 @@ internal sealed record Observation(
     /// <summary>Whether a member serves a cluster that started empty. The first write is in every backup, so no restore loses it.</summary>
     public bool IsEmptied => Serving.Any(IsEmpty);
 
+    /// <summary>Whether the cluster has a quorum, and has not started empty.</summary>
+    public bool ServesData => HasQuorum && !IsEmptied;
+
     public LabHost[] Voters => [.. MemberList.Where(member => !member.IsLearner).Select(member => member.Host)];
 
     public HostFacts this[LabHost host] => Hosts.GetValueOrDefault(host) ?? new(host);
@@ -23,6 +26,11 @@ internal sealed record Observation(
     public bool IsEmpty(HostFacts host) => Acknowledged.Count > 0 && host.Data?.Keys.ContainsKey(Acknowledged[0].Key) == false;
 
     public ListedMember? Listed(LabHost host) => MemberList.FirstOrDefault(member => member.Host == host);
+
+    /// <summary>A member's host that the topology lacks and that has a manifest, preferably a healthy one; null if there is none.</summary>
+    public LabHost? MissingFrom(TopologyFile topology) => MemberList.Select(member => member.Host)
+        .Except(topology.Members.Select(member => member.Host)).Where(host => this[host].Manifest.Length > 0)
+        .OrderBy(host => this[host].Data is null).FirstOrDefault();
 
     /// <summary>The first reason why the cluster is not healthy; null if it is healthy.</summary>
     public string? Problem(TopologyFile topology)

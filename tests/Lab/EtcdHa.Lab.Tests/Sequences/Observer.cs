@@ -56,7 +56,19 @@ internal sealed class Observer(string folder, Clients clients, InjectedFaults fa
         }
 
         MemberStatus? status = ReadStatus(host);
-        return facts with { Status = status, Data = status is { HasLeader: true } ? ReadData(host) : null };
+        ServedData? data = status is { HasLeader: true } ? ReadData(host) : null;
+        if (host == clients.WipedFirstNode)
+        {
+            // Until the node has the cluster's data again, it counts as a member that is down. All rules still apply to the others.
+            if (data?.Keys.ContainsKey(clients.Acknowledged[0].Key) != true)
+            {
+                return facts with { Status = status };
+            }
+
+            clients.WipedFirstNode = null;
+        }
+
+        return facts with { Status = status, Data = data };
     }
 
     private MemberStatus? ReadStatus(LabHost host)

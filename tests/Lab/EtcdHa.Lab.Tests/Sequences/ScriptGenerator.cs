@@ -43,6 +43,8 @@ internal static class ScriptGenerator
             (2, DataIsLostWhileBackupsRun(order, order[..majority])),
             (2, CutOffMemberIsBackedUp(order[..1], order)),
             (2, DrillHostIsReused(order[..1], order)),
+            (3, OperatorArrivesAfterFault(order, order[..majority], (3, "wipe"), (1, "reinstall"), (1, "cut"))),
+            (2, RehearsalIsBackedUp(order)),
             (1, EncryptionMeetsStaleFiles()))
         select episode;
 
@@ -56,6 +58,9 @@ internal static class ScriptGenerator
             (7, NodeFails(order[..1], order)),
             (4, NodesLoseData(order[..majority], order[^1..])),
             (3, RollbackIsKilled()),
+            (4, FirstNodeIsWiped(order)),
+            (4, OperatorArrivesAfterFault(order, order[..majority], (4, "wipe"), (1, "cut"))),
+            (3, RehearsalIsBackedUp(order)),
             (2, Concat(One(On(order[..1], (1, "stop-kubelet"))), Operate(StackedCommand(order)), Steps(Step.Recover))),
             (1, DataIsLostWhileBackupsRun(order, order[..majority])),
             (1, LastNodeIsRestored(order[..majority], order[^1..])))
@@ -68,6 +73,25 @@ internal static class ScriptGenerator
             (2, On(victim, (1, "stop"), (1, "start"), (1, "restart"))),
             (1, On(order[^1..], (1, "stop"), (1, "restart"), (1, "remove"))),
             (2, StackedCommand(order))))),
+        Steps(Step.Recover));
+
+    // The node of kubeadm init starts an empty cluster beside the others, until a repair or a restore changes its flags.
+    private static Gen<Step[]> FirstNodeIsWiped(int[] order) => Concat(
+        One(On([0], (1, "wipe"))),
+        Gen.Frequency((2, One(On([0], (1, Step.Import)))), (1, Operate(StackedCommand(order)))),
+        Steps(Step.Recover));
+
+    // The operator has only one address, which is often that of a broken host.
+    private static Gen<Step[]> OperatorArrivesAfterFault(int[] order, int[] majority, params (int Weight, string Name)[] faults) => Concat(
+        Gen.Frequency((2, One(On(order[..1], faults))), (1, One(On(majority, faults)))),
+        Gen.Frequency((1, One(On(order[..1], (1, Step.Import)))), (1, One(On(order[^1..], (1, Step.Import))))),
+        Sometimes(30, One(On(order[..1], (1, Step.Advice), (1, "restore-snapshot"), (1, "repair")))),
+        Steps(Step.Recover));
+
+    private static Gen<Step[]> RehearsalIsBackedUp(int[] order) => Concat(
+        Steps(Step.Rehearsal),
+        Sometimes(50, One(On(order[..1], (2, "prune"), (1, "backup"), (1, Step.Import)))),
+        Gen.Frequency((2, Steps("rollback-to-best")), (2, One(On(order, (1, "wipe")))), (1, Steps("keep-data"))),
         Steps(Step.Recover));
 
     private static Gen<Step[]> NodesLoseData(int[] victims, int[] survivor) => Concat(

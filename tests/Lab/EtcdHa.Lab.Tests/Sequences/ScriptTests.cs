@@ -12,7 +12,8 @@ public sealed partial class ScriptTests
     public void Every_cmdlet_that_changes_a_host_has_a_step()
     {
         LabHost host = Commands.ControlPlane;
-        var seen = new Observation(new Dictionary<LabHost, HostFacts> { [host] = new(host) { IsReachable = true } }, [], []);
+        var facts = new HostFacts(host) { IsReachable = true, Data = new(1, 1, new Dictionary<string, long>()) };
+        var seen = new Observation(new Dictionary<LabHost, HostFacts> { [host] = facts }, [], []);
         var call = new Call(new("any"), 1, new([new("member", host)], null, false), seen, [host, host], "backups", "snapshot.db");
 
         Assert.Empty(
@@ -25,7 +26,7 @@ public sealed partial class ScriptTests
         string[] all =
         [
             .. Commands.All.Select(c => c.Name), .. InjectedFaults.Names, Step.Advice, Step.Again,
-            Step.Follow, Step.Timer, Step.EndFaults, Step.Recover,
+            Step.Follow, Step.Import, Step.Rehearsal, Step.Timer, Step.EndFaults, Step.Recover,
         ];
 
         IEnumerable<Step> steps = Generate(1, steps: 5000).Steps.Concat(Generate(1, steps: 1000, isStacked: true).Steps);

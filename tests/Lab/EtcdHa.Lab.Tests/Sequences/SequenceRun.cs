@@ -19,6 +19,7 @@ internal sealed partial class SequenceRun : IDisposable
     private readonly Script _script;
     private readonly BootstrapHazard _hazard;
     private readonly Advice _advice;
+    private readonly Rehearsal _rehearsal;
     private Func<Observation, bool>? _isDone;
     private StackedNodes? _nodes;
 
@@ -40,6 +41,7 @@ internal sealed partial class SequenceRun : IDisposable
         _runner = new(_workstation, _observer, _faults, _clients, _data, _backups);
         _hazard = new(script.Size, _faults);
         _advice = new(_workstation);
+        _rehearsal = new(root, _workstation, _observer, _faults, _backups);
 
         // kubeadm puts the CA key on every node.
         void CheckFiles(Observation now)
@@ -97,6 +99,8 @@ internal sealed partial class SequenceRun : IDisposable
             Step.Recover => Recover(),
             Step.Again => RequireDone(_runner.Execute(step, () => _runner.PreviousCommand)),
             Step.Follow => Follow(step),
+            Step.Import => Import(step),
+            Step.Rehearsal => _rehearsal.Run(number),
             Step.Timer => RunTimers(),
             Step.Advice => $"{_runner.Execute(step, _advice.RecoveryOption)} {FirstCmdlet()}",
             _ when Commands.Find(step.Name) is { } command => RunCommand(command, step, number),
@@ -126,10 +130,9 @@ internal sealed partial class SequenceRun : IDisposable
             : able.All(host => host.Status is not null);
     }
 
-    // Beside other members, a first node that starts empty would break rules a and b without any command. StackedRescueTests covers it.
     private void ImportStackedNodes()
     {
-        _nodes = new(_root, _script.Size, _script.Version + "-0", canBootstrap: _script.Size == 1);
+        _nodes = new(_root, _script.Size, _script.Version + "-0");
         Directory.Move(_nodes.Staging, ClientFiles);
         File.Delete(_workstation.Folder.TopologyFile);
         OperatorFolder.Import(_workstation.Folder.Path, _script.HasCaKeyHost ? "-IncludeCaKey" : "").Dispose();
@@ -173,6 +176,11 @@ internal sealed partial class SequenceRun : IDisposable
             _data.EmptyBootstrapIsPossible(before);
         }
 
+        if (step.Name == "wipe" && before.Voters.Length > 1)
+        {
+            _clients.WipedFirstNode ??= targets.FirstOrDefault(host => before[host].StartsAlone);
+        }
+
         _backups.AddForeign(() => _faults.Inject(step.Name, targets));
         _data.CopiesDestroyed(InjectedFaults.DestroysData(step.Name) ? targets : [], mayRejoin: step.Name == "wipe", before);
         _workstation.SaveVersion();
@@ -181,6 +189,23 @@ internal sealed partial class SequenceRun : IDisposable
         bool keepsQuorum = before.Voters.Except(targets).Count(host => before[host].Data is not null) > before.Voters.Length / 2;
         _observer.ObserveUntil(keepsQuorum || _data.MayBeEmptied ? 5 : 0, now => now.HasQuorum);
         return string.Join(',', targets.AsEnumerable());
+    }
+
+    // Part of rule f: any host with a manifest is enough to start from, whatever has happened to its data.
+    private string Import(Step step)
+    {
+        LabHost host = _workstation.Topology.At(step.Members)[0].Host;
+        if (Now[host] is not { IsReachable: true, Manifest.Length: > 0 })
+        {
+            return "skipped";
+        }
+
+        CommandResult result = _workstation.Import(host);
+        _runner.Transcript.AddRange(result.Lines);
+        ViolationException.ThrowIf(!result.IsSuccess, "f", $"the import from {host} was {result}");
+        _observer.Observe();
+        TopologyFile found = _workstation.Topology;
+        return $"{(found.IsGuessed ? "guessed" : "found")} {string.Join(',', found.Members.Select(member => member.Name))} from {host}";
     }
 
     private string Follow(Step step)
@@ -228,10 +253,13 @@ internal sealed partial class SequenceRun : IDisposable
         {
             IReadOnlyList<AdvisedAction> actions = _advice.Actions();
             _runner.Transcript.AddRange(actions.Select(action => action.ToString()));
+            _rehearsal.RequireNotAdvised(actions);
+            RequireNoFalseAlarm(actions);
             AdvisedAction? next = actions
                 .Where(action => action.Command.Length > 0 || action.AsksForNewHosts || action.ShellCommands.Length > 0)
                 .Where(action => action.IsProblem || !IsHealthy(Now))
-                .FirstOrDefault(action => action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited, _backups));
+                .FirstOrDefault(
+                    action => action.Holds(_workstation.Topology, Now, _faults.SecondCluster?.Host, hasWaited, _backups, _data));
             if (next is null)
             {
                 if (IsHealthy(Now) || _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, IsHealthy))
@@ -261,7 +289,10 @@ internal sealed partial class SequenceRun : IDisposable
             }
 
             Observation before = Now;
-            CommandResult result = _runner.Execute(new(Step.Recover), () => next.Command);
+            string command = before.MissingFrom(_workstation.Topology) is { } other
+                ? next.Command.Replace("<other node>", OperatorFolder.SshTarget(other), StringComparison.Ordinal)
+                : next.Command;
+            CommandResult result = _runner.Execute(new(Step.Recover), () => command);
 
             // A member can recover by itself between the advice and the command. The command is then right to refuse.
             bool hasRecovered = Now.Serving.Any(host => before[host.Host].Data is null)
@@ -274,6 +305,14 @@ internal sealed partial class SequenceRun : IDisposable
             followed.Add($"{Cmdlet().Match(next.Command)} {result}");
             hasWaited = false;
         }
+    }
+
+    // Without this check, the operator would answer a false alarm by keeping the present data, and no rule would notice.
+    private void RequireNoFalseAlarm(IReadOnlyList<AdvisedAction> actions)
+    {
+        AdvisedAction? alarm = actions.FirstOrDefault(action => action.Finding == nameof(EtcdFindingId.ClusterDataLost));
+        ViolationException.ThrowIf(
+            alarm is not null && Now.ServesData && !_data.MayHaveLostWrites, "e", $"the cluster has all its data, but reports {alarm}");
     }
 
     // An operator who pastes the lines continues after an error. If the task has no effect, it is advised until rule f fails.

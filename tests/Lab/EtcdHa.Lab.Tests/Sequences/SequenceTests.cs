@@ -45,6 +45,18 @@ public sealed class SequenceTests(OwnClusters clusters)
         "cluster 3 3.5.30 no-ca-key stacked; renew 0; stop-kubelet 1; recover; wipe 2; recover; rollback kill=7.0; recover; "
         + "wipe 0,1; recover");
 
+    [LabFact]
+    public void A_first_node_that_starts_empty_beside_the_others_is_repaired_after_an_import_from_that_node()
+        => Replay("cluster 3 3.5.30 no-ca-key stacked; wipe 0; import 0; recover");
+
+    [LabFact]
+    public void An_import_that_cannot_reach_the_other_nodes_is_repeated_from_one_of_them()
+        => Replay("cluster 3 3.5.30 no-ca-key stacked; split 0; wipe 0; cut 1,2; import 0; recover");
+
+    [LabFact]
+    public void The_backup_of_a_rehearsal_is_neither_advised_nor_chosen_from_the_folder()
+        => Replay("cluster 1 3.5.30 ca-key; rehearsal; prune; recover; rollback-to-best; wipe 0; recover");
+
     // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
     [LabFact]
     public void A_series_of_seeds_breaks_no_rule()

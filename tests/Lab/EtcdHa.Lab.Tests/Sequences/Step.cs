@@ -17,6 +17,12 @@ internal sealed record Step(string Name, params int[] Members)
     /// <summary>Runs the command that the previous command's error recommends without a condition.</summary>
     public const string Follow = "follow";
 
+    /// <summary>The operator loses the topology and the staging folder, and imports the cluster from one member's host.</summary>
+    public const string Import = "import";
+
+    /// <summary>Restores a backup on a spare host, under the cluster's UID. See <see cref="Sequences.Rehearsal"/>.</summary>
+    public const string Rehearsal = "rehearsal";
+
     /// <summary>Runs the backup timer's service on the members' hosts.</summary>
     public const string Timer = "timer";
 

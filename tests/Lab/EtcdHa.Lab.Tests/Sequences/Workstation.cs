@@ -79,6 +79,29 @@ internal sealed partial class Workstation : IDisposable
         }
     }
 
+    /// <summary>Imports the cluster in an empty folder, whose files then replace the operator's. Only the CA key was kept safe.</summary>
+    public CommandResult Import(LabHost host)
+    {
+        Directory.Move(Folder.Path, SetAside);
+        Directory.CreateDirectory(Folder.Path);
+        CommandResult result = Run(
+            $"Import-EtcdCluster {OperatorFolder.SshTarget(host)} -Name prod | Export-EtcdTopology ./etcd.yaml; 'imported'", null, false);
+        if (result.IsSuccess)
+        {
+            foreach (string key in Directory.GetFiles(SetAside + "/etcd-staging/pki", "*ca.key", SearchOption.AllDirectories))
+            {
+                string copy = Folder.Path + key[SetAside.Length..];
+                Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+                File.Copy(key, copy);
+            }
+
+            SaveVersion();
+        }
+
+        Directory.Delete(SetAside, recursive: true);
+        return result;
+    }
+
     /// <summary>Runs a command from an earlier version of the folder. If the command records a change there, that version becomes the
     /// current one, as when a colleague commits it. A version with an outdated CA never does, because the team would lose its CA
     /// key.</summary>
