@@ -63,6 +63,9 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
         }
     }
 
+    /// <summary>Whether the action asks if its snapshot is the cluster's. Only the text shows that if another condition follows.</summary>
+    public bool DoubtsSnapshot => Evidence.Contains(" is from this cluster, ", StringComparison.Ordinal);
+
     public bool IsProblem => Severity is "Warning" or "Critical";
 
     /// <summary>Whether this is the manual task that must precede a restore if half of the hosts are gone.</summary>
@@ -79,15 +82,16 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
         string[] lost = Values("LostMember");
 
         // An action has only its last condition as a value, but its switches show the others.
-        if (!lost.All(IsLost) || (hasOtherMember && Command.Contains("-ConfirmMemberList", StringComparison.Ordinal)))
+        bool hidesMember = hasOtherMember && Command.Contains("-ConfirmMemberList", StringComparison.Ordinal);
+        bool hasWrongSnapshot = DoubtsSnapshot && !Values("SnapshotPath").All(backups.IsOwn);
+        if (hidesMember || hasWrongSnapshot || !lost.All(IsLost))
         {
             return false;
         }
 
         return Condition switch
         {
-            "None" or "MaintenanceIsFinished" or "NoNewerCopyExists" => true,
-            "SnapshotIsOfThisCluster" => backups.IsOwn(Values("SnapshotPath")[0]),
+            "None" or "MaintenanceIsFinished" or "NoNewerCopyExists" or "SnapshotIsOfThisCluster" => true,
             "ChangedElsewhere" => !hosts.Contains(gone) && hosts.Any(host => now[host].HasData),
             "HostIsGone" => hosts.Contains(gone) || lost.Length > 0,
             "HostCanReturn" => !hosts.Contains(gone),

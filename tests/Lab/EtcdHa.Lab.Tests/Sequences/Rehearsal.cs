@@ -56,7 +56,7 @@ internal sealed class Rehearsal(string root, Workstation workstation, CheckedObs
     /// <summary>Part of rule g. An action may offer a rehearsal's backup only if it asks whether that backup is the cluster's.</summary>
     public void RequireNotAdvised(IEnumerable<AdvisedAction> actions)
     {
-        AdvisedAction? wrong = actions.FirstOrDefault(action => action.Condition != "SnapshotIsOfThisCluster"
+        AdvisedAction? wrong = actions.FirstOrDefault(action => !action.DoubtsSnapshot
             && _snapshots.Exists(snapshot => action.Command.Contains(snapshot, StringComparison.Ordinal)));
         ViolationException.ThrowIf(wrong is not null, "g", $"the advice offers the backup of a rehearsal: {wrong}");
     }

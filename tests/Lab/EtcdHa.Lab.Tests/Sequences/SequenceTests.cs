@@ -57,6 +57,11 @@ public sealed class SequenceTests(OwnClusters clusters)
     public void The_backup_of_a_rehearsal_is_neither_advised_nor_chosen_from_the_folder()
         => Replay("cluster 1 3.5.30 ca-key; rehearsal; prune; recover; rollback-to-best; wipe 0; recover");
 
+    // Shortened from seed 63005.
+    [LabFact]
+    public void A_cluster_that_is_imported_after_all_members_have_lost_their_data_is_restored()
+        => Replay("cluster 1 3.5.30 no-ca-key; wipe 0; import 0; recover");
+
     // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
     [LabFact]
     public void A_series_of_seeds_breaks_no_rule()
