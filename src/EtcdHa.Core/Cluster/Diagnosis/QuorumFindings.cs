@@ -129,7 +129,9 @@ internal static class QuorumFindings
 
     private static bool MayBeInstalled(ClusterFacts facts, InspectedHost[] running)
     {
-        bool isImported = facts.Topology is { IsMemberListGuessed: true, ManagedBy: not EtcdManager.EtcdHa };
+        // An import finds no cluster ID if all members have lost their data. The hosts' records show that the cluster has existed.
+        bool isImported = facts.Topology.IsMemberListGuessed
+            && (facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.Hosts.Any(host => host.Records.Count > 0));
         if (facts.IsBootstrapped || isImported || facts.RespondingClusterId is not null || facts.StagingError is not null)
         {
             return true;

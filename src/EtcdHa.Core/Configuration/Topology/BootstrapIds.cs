@@ -77,6 +77,10 @@ internal static class BootstrapIds
         return subsets.Any(subset => EtcdIds.ClusterId(ids.Where((_, i) => (subset & (1 << i)) != 0)) == clusterId);
     }
 
+    /// <summary>Like <see cref="IsBootstrappedBy"/>, for an ID in hexadecimal.</summary>
+    public static bool IsBootstrappedBySubset(EtcdTopology topology, string clusterId)
+        => ulong.TryParse(clusterId, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong id) && IsBootstrappedBy(topology, id);
+
     /// <summary>Adds the explanation as a warning to each health result.</summary>
     public static IEnumerable<EtcdEndpointHealth> Explain(EtcdTopology topology, IReadOnlyList<EtcdEndpointHealth> rows)
         => Explain(topology, [.. rows.Select(row => new RunningIds(row.Member!, row.ClusterId, row.MemberId))])
@@ -114,7 +118,4 @@ internal static class BootstrapIds
             + "etcd logs \"cluster ID mismatch\". At least one data directory is left over from another cluster. Before you move any "
             + "data directory, find out which cluster has the data that you need.";
     }
-
-    private static bool IsBootstrappedBySubset(EtcdTopology topology, string clusterId)
-        => ulong.TryParse(clusterId, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong id) && IsBootstrappedBy(topology, id);
 }

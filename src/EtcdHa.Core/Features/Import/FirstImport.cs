@@ -51,8 +51,9 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         ObservedHost[] answering = isAnswering && (start.ClusterId ?? id) == id
             ? [start with { IsEtcdRunning = true }]
             : [.. own.Where(host => host != start && host.ClusterId == id && list.HasQuorum).Take(1)];
-        string? uid = id is null ? null : await UidAsync(id, ca, own, answering, cancellationToken);
         EtcdTopology topology = FirstTopology.Of(Given, members, start, KubernetesVersion, health?.Version, Warnings);
+        id ??= RecordedId(topology, own);
+        string? uid = id is null ? null : await UidAsync(id, ca, own, answering, cancellationToken);
         topology = TopologyRules.Validate(topology with
         {
             ClusterId = id,
@@ -88,6 +89,11 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     protected override EtcdMember GuessHost(EtcdClusterMember entry)
         => Given.Members.Skip(1).FirstOrDefault(m => IsAt(m, entry) || m.Name == entry.Name)
             ?? LikeListedMember(entry, keepsHostKeyPolicy: false);
+
+    // Finds the ID of a cluster that has lost all data. A reused host keeps its old records, so the ID must follow from a unique token.
+    private static string? RecordedId(EtcdTopology topology, ObservedHost[] hosts) => hosts.SelectMany(host => host.Records)
+        .Select(record => record.ClusterId)
+        .FirstOrDefault(id => EtcdIds.AreUnique(topology) && BootstrapIds.IsBootstrappedBySubset(topology, id));
 
     // An import builds the topology from the hosts' settings, so a host must run under the entry's name. Its data may be unreadable.
     private ObservedHost? HostByName(EtcdClusterMember entry, ObservedHost start, FoundList list)

@@ -23,6 +23,20 @@ public sealed class GuessedMemberListTests
     }
 
     [Fact]
+    public void A_cluster_without_an_ID_counts_as_installed_if_its_host_has_a_record()
+    {
+        ClusterFacts wiped = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]));
+
+        EtcdClusterStatus status = ClusterStatus.Of(wiped with
+        {
+            Topology = wiped.Topology with { ClusterId = null, IsMemberListGuessed = true },
+        });
+
+        Assert.DoesNotContain(status.Findings, finding => finding.Id is EtcdFindingId.NotInstalled or EtcdFindingId.NeverStarted);
+        Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.MemberListGuessed);
+    }
+
+    [Fact]
     public void A_restore_needs_the_confirmation_of_the_list_even_if_it_names_the_source_cluster()
     {
         RestoreRequest request = new(Guessed.Topology.Members) { SnapshotPath = "/prod/backup.db", SourceCluster = ModelFacts.Uid };
