@@ -38,7 +38,7 @@ internal static class DataFindings
                 EtcdActionCondition.PresentDataIsWanted, "the rollback was on purpose, or the earlier data is not needed");
 
             // A member that is down may have the earlier data, so the cmdlet needs all members.
-            if (!advice.Allowed([keep]).Any())
+            if (!advice.Allowed([keep]).Any() && !facts.Topology.Members.Any(facts.HoldsLostData))
             {
                 keep = keep.After("Keep the present data. First start or replace the members that are down.") with { Request = null };
             }

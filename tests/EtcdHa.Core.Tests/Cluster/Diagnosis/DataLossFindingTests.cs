@@ -199,6 +199,17 @@ public sealed class DataLossFindingTests
     }
 
     [Fact]
+    public void Keeping_the_present_data_is_still_named_while_a_host_is_down()
+    {
+        ClusterFacts facts = Emptied(ModelFacts.Of(new([Up, Up, Up with { Pod = Pod.Exited, IsReachable = false }])), 1);
+
+        EtcdAction keep =
+            Assert.Single(ClusterStatus.Of(facts).NextSteps, step => step.Condition == EtcdActionCondition.PresentDataIsWanted);
+
+        Wording.Mentions(keep.Description, "members that are down", KeepCmdlet);
+    }
+
+    [Fact]
     public void A_snapshot_without_any_write_is_not_advised()
         => Assert.DoesNotContain(
             "empty.db",

@@ -570,7 +570,8 @@ public sealed class FindingTests
         EtcdFinding finding = ClusterDiagnosis.Of(facts).Single(f => f.Id == MemberDown);
 
         Wording.Mentions(finding.Evidence, "etcd.service is inactive");
-        Wording.Mentions(Assert.Single(finding.Actions).Description, "systemctl start etcd.service");
+        Wording.Mentions(finding.Actions[0].Description, "systemctl start etcd.service");
+        Assert.Equal([EtcdActionCondition.None, EtcdActionCondition.ProblemPersists], finding.Actions.Select(action => action.Condition));
     }
 
     [Theory]
