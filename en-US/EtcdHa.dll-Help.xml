@@ -2228,7 +2228,7 @@
       <command:verb>Confirm</command:verb>
       <command:noun>EtcdClusterData</command:noun>
       <maml:description>
-        <maml:para>Keeps the present data of a cluster that has gone back in time or has lost its UID key.</maml:para>
+        <maml:para>Keeps the present data of a cluster that has gone back in time.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
@@ -2243,7 +2243,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+            <maml:para>The topology of the cluster, or the path of its file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -2376,7 +2376,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          <maml:para>The topology of the cluster, or the path of its file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
