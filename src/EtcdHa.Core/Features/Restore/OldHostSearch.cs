@@ -112,11 +112,16 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     // A new workstation may be able to use only one of SSH, etcd's API and the peer port.
     private async Task<OldHost> InspectAsync(OldPeer peer, PeerProbe probe, CancellationToken cancellationToken)
     {
-        Task<InspectedHost?> overSsh = LogInAsync(peer, cancellationToken);
+        // A static pod without data serves nothing. A service may have its data where the inspection does not look.
+        InspectedHost? host = await LogInAsync(peer, cancellationToken);
+        if (host is { ClusterId: null } && Original.ManagedBy != EtcdManager.Systemd)
+        {
+            return new(peer, StateOf(host, peer.Member!));
+        }
+
         Task<PlacedCertificate?> certificate = probe.CertificateAsync(peer.Url, cancellationToken);
         PeerAnswer? answer = await probe.AskAsync(
             peer.Url.Host, (peer.Member ?? Original.Members[0]).EffectiveClientPort(Original), cancellationToken);
-        InspectedHost? host = await overSsh;
         PlacedCertificate? presented = await certificate;
         OldHostState found;
         if (host is not null && (answer is null || OwnerOf(host) == Ownership.Foreign))

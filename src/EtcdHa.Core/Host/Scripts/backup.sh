@@ -88,6 +88,7 @@ identify() {
         case $known in '' | *" $stored "*) cluster_uid=$stored ;; esac
     fi
     [ -n "$cluster_uid" ] || cluster_uid=$(derived_uid) is_uid_known=
+    # shellcheck disable=SC2034 # timeline.sh reads it.
     evidence=$(
         printf '%s\n' "$known" | while read -r id owner r t k; do
             [ "$r" != 0 ] || k=false

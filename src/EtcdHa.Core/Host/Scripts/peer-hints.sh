@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2154
 # Prints addresses at which other members may run. Needs $port (the peer port), $data (the data directory) and $reads_data.
 
 # A peer keeps connecting to a member that is down, or that has another cluster ID.
