@@ -5,8 +5,8 @@ using EtcdHa.Lab.Tests.Lab;
 namespace EtcdHa.Lab.Tests.Sequences;
 
 /// <summary>
-/// Rule g: the best backup of each timeline in each place is never deleted, and encrypted copies stay encrypted. The observer tells
-/// timelines apart by etcd's cluster ID, which every restore changes. Other clusters and rehearsals share the folder.
+/// Rule g: the best backup of each timeline in each place is never deleted, and encrypted copies stay encrypted. The observer
+/// identifies a timeline by etcd's cluster ID, which every restore changes. Other clusters and rehearsals share the folder.
 /// </summary>
 internal sealed class BackupRules(string folder, Clients clients)
 {
