@@ -125,7 +125,7 @@ internal static class ClusterRecorder
         => Task.WhenAll(members.Select(async member =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
-            string script = string.Concat(records.Select(record => record.WriteScript));
+            string script = ClusterRecord.WriteScript(records);
             (await session.ChangeAsync("record the cluster's UID", script, WriteTimeout, cancellationToken)).ThrowIfNotWritten();
         }));
 }

@@ -36,7 +36,8 @@ internal sealed record ClusterRecord(Timeline Timeline, string Uid, long Revisio
     /// <summary>Whether etcd had <see cref="ClusterUid.Key"/> at the revision. It can lack the key after a break.</summary>
     public bool HasUidKey { get; init; } = Revision > 0;
 
-    public string WriteScript => $"{Functions}save_record {this}\n";
+    public static string WriteScript(params IEnumerable<ClusterRecord> records)
+        => Functions + string.Concat(records.Select(record => $"save_record {record}\n"));
 
     /// <summary>Returns the script that deletes a host's records of every other cluster ID.</summary>
     public static string KeepOnlyScript(string clusterId)

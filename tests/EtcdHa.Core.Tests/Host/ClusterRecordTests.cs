@@ -22,7 +22,7 @@ public sealed class ClusterRecordTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(CaPath, Ca, "644");
         host.Write(isNode ? "/etc/kubernetes/kubelet.conf" : "/etc/other.conf", "");
-        (await host.Session.RunAsync("write the record", Record.WriteScript, TimeSpan.FromSeconds(30), token)).ThrowIfFailed();
+        (await host.Session.RunAsync("write", ClusterRecord.WriteScript(Record), TimeSpan.FromSeconds(30), token)).ThrowIfFailed();
 
         host.Write(CaPath, ca, "644");
         File.SetLastWriteTimeUtc(host[CaPath], DateTime.UtcNow.AddHours(1));
@@ -42,7 +42,7 @@ public sealed class ClusterRecordTests
         CancellationToken token = TestContext.Current.CancellationToken;
         await using TestHost host = await TestHost.CreateAsync();
 
-        (await host.Session.RunAsync("write", Of(first).WriteScript + Of(second).WriteScript, TimeSpan.FromSeconds(30), token))
+        (await host.Session.RunAsync("write", ClusterRecord.WriteScript(Of(first), Of(second)), TimeSpan.FromSeconds(30), token))
             .ThrowIfFailed();
 
         Assert.Equal([Of(kept)], await host.Session.QueryAsync(ClusterRecord.Query, token));
