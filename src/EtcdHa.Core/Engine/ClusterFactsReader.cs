@@ -304,8 +304,7 @@ internal sealed class ClusterFactsReader(
 
         async Task<string?> DescribeIfUnlistedAsync((string Name, string PeerUrl) known)
         {
-            if (MemberUrl.Parse(known.PeerUrl)?.Host is not { } address
-                || topology.Members.Any(m => m.Address == address || m.DnsName == address))
+            if (MemberUrl.Parse(known.PeerUrl)?.Host is not { } address || topology.HasMemberAt(address))
             {
                 return null;
             }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Safety;
@@ -100,25 +101,18 @@ internal sealed partial record ClusterFacts
 
     /// <summary>
     /// The members outside the list that the quorum has never removed. Its data is therefore not a continuation of theirs: it has started
-    /// again without data, or was restored by hand.
+    /// again without data, or was restored by hand. A removed member does not answer, because it exits as soon as it hears of its removal.
     /// </summary>
-    public IEnumerable<EtcdMember> Unremoved
-    {
-        get
-        {
-            // A removed member exits as soon as it hears of its removal.
-            IReadOnlyList<string>? removed = View.Endpoint is { } serving ? HostOf(serving)?.StoredMembers?.Removed : null;
-            return OutsideList.Where(host => removed?.Contains(host.MemberId) == false
-                || View.Answers.Any(row => row.Member == host.Member && row.MemberId is not null)).Select(host => host.Member);
-        }
-    }
+    public IEnumerable<EtcdMember> Unremoved => OutsideList
+        .Where(host => !HasRemoved(host.MemberId) || View.Answers.Any(row => row.Member == host.Member && row.MemberId is not null))
+        .Select(host => host.Member);
 
     /// <summary>
     /// The unreachable members that a cluster of one does not list, although it has never removed a member. Its only member may have
     /// started again without data.
     /// </summary>
-    public IEnumerable<EtcdMember> UnreachableOutsideList => Unreachable.Where(member => MemberList is [_] && View.Find(member) is null
-        && View.Endpoint is { } serving && HostOf(serving)?.StoredMembers is not { Removed.Count: > 0 });
+    public IEnumerable<EtcdMember> UnreachableOutsideList
+        => Unreachable.Where(member => MemberList is [_] && View.Find(member) is null && View.Endpoint is not null && !HasRemoved(null));
 
     /// <summary>Whether other members contradict the member list, so that it cannot show the topology to be outdated.</summary>
     public bool IsMemberListDisputed => IsSplit || Unremoved.Any();
@@ -276,4 +270,7 @@ internal sealed partial record ClusterFacts
         Timeline? known = Timelines.Current?.Lineage.FirstOrDefault(timeline => timeline.ClusterId == host.ClusterId);
         return recorded is { IsOpen: true } ? recorded : known ?? recorded ?? (host.ClusterId is { } id ? new(id) : null);
     }
+
+    private bool HasRemoved(string? memberId)
+        => StoredMembers.ShowRemoval(View.Endpoint is { } serving ? HostOf(serving)?.StoredMembers : null, MemberList.Count, memberId);
 }

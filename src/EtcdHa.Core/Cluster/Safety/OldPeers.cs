@@ -35,7 +35,7 @@ internal static class OldPeers
         return
         [
             .. from peer in named
-               where !peer.Url.IsLocal && !IsInTopology(facts.Topology, peer.Url.Host)
+               where !peer.Url.IsLocal && !facts.Topology.HasMemberAt(peer.Url.Host)
                group peer by peer.Member?.Address ?? AddressOf(peer.Url.Host) into same
                select same.OrderBy(peer => (peer.Member is null, peer.MayBeSilent)).First() with
                {
@@ -46,9 +46,6 @@ internal static class OldPeers
 
         string AddressOf(string host) => request.Original?.Members.FirstOrDefault(m => m.DnsName == host)?.Address ?? host;
     }
-
-    public static bool IsInTopology(EtcdTopology topology, string host)
-        => topology.Members.Any(m => m.Address == host || m.DnsName == host);
 
     // If the operator has edited the addresses in the topology file, only the staging folder still lists the old hosts.
     private static IEnumerable<OldPeer> InTopologies(ClusterFacts facts, RestoreRequest request)
@@ -74,7 +71,7 @@ internal static class OldPeers
         Ownership owner = facts.OwnerOf(snapshot);
         EtcdTopology original = request.Original ?? facts.Topology;
         bool sharesHost = snapshot.Content.Members.SelectMany(m => m.PeerUrls).Select(MemberUrl.Parse)
-            .Any(url => url is not null && IsInTopology(original, url.Host));
+            .Any(url => url is not null && original.HasMemberAt(url.Host));
         if (owner == Ownership.Foreign && !sharesHost)
         {
             return [];

@@ -15,6 +15,8 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     public string Disable(EtcdMember member)
         => Step($"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
 
+    public string Systemctl(string verb, EtcdMember member) => $"systemctl {verb} {Word(UnitOf(member))}";
+
     public string For(ChangeRequest request) => request switch
     {
         RestoreRequest restore => Restore(restore),
@@ -64,8 +66,6 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     private string DataOf(EtcdMember member) => DirectoryOf(member) + "/member";
 
     private string ChangeOwner(EtcdMember member) => $"chown -R --reference={DirectoryOf(member)} {DataOf(member)}";
-
-    private string Systemctl(string verb, EtcdMember member) => $"systemctl {verb} {Word(UnitOf(member))}";
 
     private string UnitOf(EtcdMember member)
         => (facts.HostOf(member)?.Unit ?? facts.Hosts.Select(host => host.Unit).FirstOrDefault(unit => unit is not null))?.Name ?? "etcd";

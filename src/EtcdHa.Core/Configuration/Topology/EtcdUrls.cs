@@ -48,6 +48,11 @@ internal static class EtcdUrls
     public static string WithHost(string urls, string from, string to) => string.Join(
         ',', urls.Split(',').Select(text => MemberUrl.Parse(text) is { } url && url.Host == from ? $"{url with { Host = to }}" : text));
 
+    /// <summary>Checks whether the host of a URL is the member's address or its DNS name.</summary>
+    public static bool IsAt(this EtcdMember member, string host) => member.Address == host || member.DnsName == host;
+
+    public static bool HasMemberAt(this EtcdTopology topology, string host) => topology.Members.Any(member => member.IsAt(host));
+
     /// <summary>The advertised peer URL, such as <c>https://10.0.0.6:2380</c>.</summary>
     public static string PeerUrl(this EtcdMember member, EtcdTopology topology) =>
         "https://" + HostAndPort(member.DnsName ?? member.Address, member.EffectivePeerPort(topology));

@@ -39,7 +39,7 @@ internal static class ExternalEndpoints
         bool IsOnHost(EtcdMember candidate)
         {
             string clientHost = candidate.ClientHost(row.Topology);
-            bool isNamed = candidate.DnsName == host || candidate.Address == host || clientHost == host;
+            bool isNamed = candidate.IsAt(host) || clientHost == host;
             return isNamed || addresses[host].Contains(candidate.Address) || addresses[host].Contains(clientHost);
         }
     }

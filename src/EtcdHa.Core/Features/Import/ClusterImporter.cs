@@ -144,6 +144,5 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
     protected static MemberUrl UrlOf(EtcdClusterMember entry) => MemberUrl.Parse(entry.PeerUrls[0])
         ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, entry.PeerUrls[0]);
 
-    protected static bool IsAt(EtcdMember member, EtcdClusterMember entry)
-        => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
+    protected static bool IsAt(EtcdMember member, EtcdClusterMember entry) => member.IsAt(UrlOf(entry).Host);
 }

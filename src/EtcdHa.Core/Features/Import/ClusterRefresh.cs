@@ -17,7 +17,6 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     context, new(context, etcd, (session, via, token) => ObservedHost.InspectAsync(session, context.Topology, via, token)))
 {
     private SurveyedCluster[] _clusters = [];
-    private bool _isListFromEtcd;
 
     /// <summary>The UID or ID of the cluster to follow, if EtcdHa cannot confirm that it is the topology's.</summary>
     public string? SourceCluster { get; init; }
@@ -45,7 +44,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         SurveyedCluster cluster = (_clusters.Length > 0
             ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
             : ClusterRecognition.WithoutData(stale, known, Survey.Hosts)) ?? throw NotFound();
-        IReadOnlyList<EtcdClusterMember> agreed = await AgreedMembersAsync(cluster, cancellationToken);
+        (IReadOnlyList<EtcdClusterMember> agreed, bool isFromEtcd) = await AgreedMembersAsync(cluster, cancellationToken);
         FoundMember[] listed = await FindHostsAsync(agreed, entry => HostByIdentity(entry, cluster.Id), cancellationToken);
         FoundMember[] members =
         [
@@ -64,7 +63,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         {
             ClusterId = cluster.Id,
             ClusterUid = known.Uid,
-            IsMemberListGuessed = Given.IsMemberListGuessed && !ConfirmsMemberList && !(_isListFromEtcd && agreed.Count > 1),
+            IsMemberListGuessed = Given.IsMemberListGuessed && !ConfirmsMemberList && !(isFromEtcd && agreed.Count > 1),
             CaKeyHost = hasLostCaKey ? CaKeyHostOf(members, preferred: null) : holder,
             BackupSchedule = BackupScheduleRules.Safest(own.Select(h => h.AppliedSettings.Schedule)) ?? Given.BackupSchedule,
             InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
@@ -116,7 +115,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             await Survey.QueryRunningAsync(outside, Survey.CheckAsync, cancellationToken);
 
         // An unreachable host shows nothing, but a cluster that has shrunk to one member has removed others, or was restored.
-        bool mayHaveStartedAgain = listed.Length == 1 && Given.Members.Count > 1 && stored is not { Removed.Count: > 0 }
+        bool mayHaveStartedAgain = Given.Members.Count > 1 && !StoredMembers.ShowRemoval(stored, listed.Length, memberId: null)
             && timeline?.IsRestoredSince(Given.ClusterId ?? "") != true && !ConfirmsMemberList;
         FoundMember[] kept =
         [
@@ -130,7 +129,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         return kept;
 
         bool HasLeft(ObservedHost host) => timeline?.IsRestoredSince(host.ClusterId!) == true
-            || (!answers.ContainsKey(host.Via) && (stored?.Removed.Contains(host.MemberId) ?? listed.Length > 1));
+            || (!answers.ContainsKey(host.Via) && StoredMembers.ShowRemoval(stored, listed.Length, host.MemberId));
     }
 
     // A member with a DNS name keeps its peer URL when it gets a new host. The name may resolve only in the hosts' network.
@@ -220,7 +219,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         : [.. Survey.Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
 
     // Returns the cluster's current members, in the order in which etcd's --initial-cluster flag lists them.
-    private async Task<IReadOnlyList<EtcdClusterMember>> AgreedMembersAsync(SurveyedCluster cluster, CancellationToken cancellationToken)
+    private async Task<(IReadOnlyList<EtcdClusterMember> Members, bool IsFromEtcd)> AgreedMembersAsync(
+        SurveyedCluster cluster, CancellationToken cancellationToken)
     {
         await FindHostsAsync(ConfiguredMembers(HostsOfCluster(cluster.Id)), entry => HostByIdentity(entry, cluster.Id), cancellationToken);
         ObservedHost[] hosts = HostsOfCluster(cluster.Id);
@@ -233,13 +233,13 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         if (listed is null)
         {
             Warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
-            return configured;
+            return (configured, false);
         }
 
         // A member that was restored without the cluster flags does not know its own peer URL.
         if (listed is [{ HasDefaultUrl: true }])
         {
-            return configured;
+            return (configured, false);
         }
 
         int common = listed.Count(entry => configured.Any(known => known.PeerUrls[0] == entry.PeerUrls[0]));
@@ -248,15 +248,13 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             cluster.Id, await Survey.QueryRunningAsync(hosts, Survey.ReadUidAsync, cancellationToken), listed.Count, common))
         {
             Warnings.Add("The cluster has lost data, so the member list was read from files on the hosts. Run Get-EtcdCluster.");
-            return configured;
+            return (configured, false);
         }
-
-        _isListFromEtcd = true;
 
         // A member that has never started has no name in etcd's member list, but the topology may have one for its address.
         EtcdClusterMember[] named = Named(
             [.. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = Given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" })]);
-        return [.. named.OrderBy(e => configured.TakeWhile(c => c.Name != e.Name).Count())];
+        return ([.. named.OrderBy(e => configured.TakeWhile(c => c.Name != e.Name).Count())], true);
     }
 
     // The main source is initial-cluster in kubeadmcfg.yaml, which EtcdHa keeps up to date on every host. A manifest supplies only its own

@@ -183,7 +183,7 @@ internal sealed class MemberSearch(
         }
 
         StoredMembers? stored = await HostDatabase.MembersAsync(context.Hosts, start.Via, start.DatabasePath, cancellationToken);
-        bool hasShrunk = stored?.Removed.Count > 0
+        bool hasShrunk = StoredMembers.ShowRemoval(stored, listedCount: 1, memberId: null)
             || start.Records.Any(record => record.ClusterId == start.ClusterId && record.Timeline.Lineage.Any(t => t.IsRestore));
         return hasShrunk ? null : $"files on {start.HostName} name a member at {named}, which does not answer and was never removed";
     }

@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
@@ -36,14 +37,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         }
     }
 
-    private ClusterIdentity Cluster
-    {
-        get
-        {
-            ClusterIdentity cluster = context.Guard?.Facts.Identity ?? ClusterIdentity.Of(Original);
-            return cluster with { Cas = [.. cluster.Cas, .. SavedCa?.Fingerprints ?? []] };
-        }
-    }
+    private ClusterIdentity Cluster => field ??= WithSavedCa(context.Guard?.Facts.Identity ?? ClusterIdentity.Of(Original));
 
     public async Task<OldHosts> FindAsync(CancellationToken cancellationToken)
     {
@@ -61,8 +55,15 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         }
 
         var probe = new PeerProbe(context, new EtcdHealthClient(), state.Members[0], await CredentialsAsync(cancellationToken));
-        return new(await Task.WhenAll(peers.Select(peer => InspectAsync(peer, probe, cancellationToken))));
+        return new(await Task.WhenAll(peers.Select(peer => InspectAsync(peer, probe, cancellationToken))))
+        {
+            StopCommand = Original.ManagedBy == EtcdManager.Systemd
+                ? new SystemdInstructions(facts).Systemctl("disable --now", state.Members[0])
+                : $"mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}",
+        };
     }
+
+    private ClusterIdentity WithSavedCa(ClusterIdentity cluster) => cluster with { Cas = [.. cluster.Cas, .. SavedCa?.Fingerprints ?? []] };
 
     private async Task<ClusterFacts> ReadFactsAsync(CancellationToken cancellationToken)
     {
@@ -91,7 +92,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             MemberUrl own = MemberUrl.Parse(host.Member.PeerUrl(topology))!;
             PeerHints? hints = await context.Hosts.TryQueryAsync(
                 host.Member, PeerHints.Query(topology.DataDirectory, own.Port, readsData: true), PeerHints.Timeout, cancellationToken);
-            return (hints?.Peers ?? []).Where(address => !OldPeers.IsInTopology(topology, address))
+            return (hints?.Peers ?? []).Where(address => !topology.HasMemberAt(address))
                 .Select(address => new OldPeer(own with { Host = address }, $"the host of {host.Member}") { MayBeSilent = true });
         }));
         return found.SelectMany(peers => peers);
@@ -159,7 +160,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     private OldHostState StateOf(PeerAnswer answer, OldPeer peer)
     {
         bool hasKnownId = Cluster.ClusterIds.Contains(answer.Health.ClusterId) || peer.Ids.Contains(answer.Health.MemberId);
-        EtcdClusterMember[] planned = [.. answer.Members.Where(e => e.Host is { } host && OldPeers.IsInTopology(context.Topology, host))];
+        EtcdClusterMember[] planned = [.. answer.Members.Where(e => e.Host is { } host && context.Topology.HasMemberAt(host))];
         bool listsPlannedHost = planned.Length > 0;
         bool isAlias = peer is { Member: null, Ids.Count: 0 } && planned.Any(entry => entry.Id == answer.Health.MemberId);
         if (isAlias || (!hasKnownId && !listsPlannedHost && Cluster.Owns(new(answer.Uid)) == Ownership.Foreign))

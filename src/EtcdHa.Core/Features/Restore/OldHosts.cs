@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.Restore;
 
@@ -36,6 +35,9 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
 
     public static OldHosts None { get; } = new([]);
 
+    /// <summary>The shell command that stops etcd on an old host, also after a reboot.</summary>
+    public string StopCommand { get; init; } = "";
+
     /// <summary>The members that the restore must disable. They are named by their addresses, because their names have new hosts.</summary>
     public IReadOnlyList<EtcdMember> Empty
         => [.. All.Where(host => host.State == OldHostState.Empty).Select(host => host.Peer.Member! with { Name = host.Address })];
@@ -69,15 +71,13 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
 
     private static string AddressesOf(IEnumerable<OldHost> hosts) => string.Join(", ", hosts.Select(host => host.Address));
 
-    private static string Remedy(EtcdTopology topology, string stagingPath, OldHost[] running)
+    private string Remedy(EtcdTopology topology, string stagingPath, OldHost[] running)
     {
         string import = running[0].Peer.Member is not null ? ""
             : topology.IsMemberListGuessed ? CommandText.Import(topology, stagingPath, CommandText.Argument(running[0].Address))
             : $"Import-EtcdCluster {CommandText.Argument(running[0].Address)} -StagingPath ./survivors | Get-EtcdCluster";
-        string stop = topology.ManagedBy == EtcdManager.Systemd ? "systemctl disable --now etcd"
-            : $"mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}";
-        string replace = $"To give up that data, run 'sudo {stop}' on {AddressesOf(running)}, and then run the restore again with "
-            + "these addresses in -LostMember.";
+        string replace = $"To give up that data, run 'sudo {StopCommand}' on {AddressesOf(running)}, and then run the restore again "
+            + "with these addresses in -LostMember.";
         if (import.Length == 0)
         {
             return $"{Alternatives} {replace}";
