@@ -6,12 +6,12 @@ namespace EtcdHa;
 public sealed record EtcdAction : ICompactJson
 {
     /// <summary>
-    /// The answer to a question that only the operator can decide, such as whether a host is gone permanently. Use the action only if
-    /// this condition is true.
+    /// The answers to questions that only the operator can decide, such as whether a host is gone permanently. Use the action only if
+    /// all of them are true.
     /// </summary>
     public EtcdActionCondition Condition { get; init; }
 
-    /// <summary>What the action does, including its condition, in one or more sentences.</summary>
+    /// <summary>What the action does, including its conditions, in one or more sentences.</summary>
     public required string Description { get; init; }
 
     /// <summary>The names of the members that the action concerns; empty if it concerns the whole cluster.</summary>

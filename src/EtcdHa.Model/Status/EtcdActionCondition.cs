@@ -1,59 +1,60 @@
 namespace EtcdHa;
 
-/// <summary>A fact that EtcdHa cannot observe, and that decides whether an action is the correct one.</summary>
+/// <summary>Facts that EtcdHa cannot observe, and that decide whether an action is the correct one. An action can have several.</summary>
+[Flags]
 public enum EtcdActionCondition
 {
     /// <summary>The action applies without further questions.</summary>
-    None,
+    None = 0,
 
     /// <summary>The unreachable host can be started or reconnected.</summary>
-    HostCanReturn,
+    HostCanReturn = 1 << 0,
 
     /// <summary>The unreachable host is gone permanently.</summary>
-    HostIsGone,
+    HostIsGone = 1 << 1,
 
     /// <summary>The member was stopped on purpose, and the reason for that no longer exists.</summary>
-    MaintenanceIsFinished,
+    MaintenanceIsFinished = 1 << 2,
 
     /// <summary>The cluster has never been installed.</summary>
-    NotInstalled,
+    NotInstalled = 1 << 3,
 
     /// <summary>The operator wants to undo the change instead of finishing or accepting it.</summary>
-    ChangeIsUnwanted,
+    ChangeIsUnwanted = 1 << 4,
 
     /// <summary>The hosts still run this cluster, which was changed from another workstation.</summary>
-    ChangedElsewhere,
+    ChangedElsewhere = 1 << 5,
 
     /// <summary>The member is no longer needed.</summary>
-    MemberIsUnwanted,
+    MemberIsUnwanted = 1 << 6,
 
     /// <summary>The data that the action gives up is no longer needed.</summary>
-    DataIsUnwanted,
+    DataIsUnwanted = 1 << 7,
 
     /// <summary>The problem has not gone away, although the earlier actions of the finding were tried.</summary>
-    ProblemPersists,
+    ProblemPersists = 1 << 8,
 
     /// <summary>The snapshot, which has no cluster UID, was taken from this cluster.</summary>
-    SnapshotIsOfThisCluster,
+    SnapshotIsOfThisCluster = 1 << 9,
 
     /// <summary>The cluster may be unavailable for a few seconds.</summary>
-    OutageIsAcceptable,
+    OutageIsAcceptable = 1 << 10,
 
     /// <summary>The operator has no newer copy of the data than the one that the action restores.</summary>
-    NoNewerCopyExists,
+    NoNewerCopyExists = 1 << 11,
 
     /// <summary>The cluster must go on with the data that it serves now.</summary>
-    PresentDataIsWanted,
+    PresentDataIsWanted = 1 << 12,
 
     /// <summary>The data from before the cluster's break is needed more than the data that it serves now.</summary>
-    EarlierDataIsWanted,
+    EarlierDataIsWanted = 1 << 13,
 
     /// <summary>The interrupted restore should still take place.</summary>
-    RestoreIsWanted,
+    RestoreIsWanted = 1 << 14,
 
     /// <summary>The cluster has a member that the topology does not list, and its host is still there.</summary>
-    OtherMemberExists,
+    OtherMemberExists = 1 << 15,
 
     /// <summary>The cluster has no member left that the topology does not list.</summary>
-    NoOtherMemberExists,
+    NoOtherMemberExists = 1 << 16,
 }

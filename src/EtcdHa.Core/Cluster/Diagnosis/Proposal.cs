@@ -10,7 +10,6 @@ internal sealed record Placeholder(string Name);
 /// <param name="Cmdlet">The name of the cmdlet; empty for a manual task.</param>
 internal sealed record Proposal(string Description, string Cmdlet = "")
 {
-    /// <summary>The condition that was added last. <see cref="Text"/> has all of them.</summary>
     public EtcdActionCondition Condition { get; private init; }
 
     public IReadOnlyList<EtcdMember> Members { get; init; } = [];
@@ -58,7 +57,11 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             throw new ArgumentOutOfRangeException(nameof(condition));
         }
 
-        return this with { Condition = condition, Clauses = clause is null ? Clauses : [.. Clauses.Prepend(clause).Distinct()] };
+        return this with
+        {
+            Condition = Condition | condition,
+            Clauses = clause is null ? Clauses : [.. Clauses.Prepend(clause).Distinct()],
+        };
     }
 
     /// <summary>

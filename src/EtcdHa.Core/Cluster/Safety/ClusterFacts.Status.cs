@@ -272,5 +272,5 @@ internal sealed partial record ClusterFacts
     }
 
     private bool HasRemoved(string? memberId)
-        => StoredMembers.ShowRemoval(View.Endpoint is { } serving ? HostOf(serving)?.StoredMembers : null, MemberList.Count, memberId);
+        => StoredMembers.ShowRemoval(View.Endpoint is { } serving ? HostOf(serving)?.StoredMembers : null, Quorum.Members.Count, memberId);
 }

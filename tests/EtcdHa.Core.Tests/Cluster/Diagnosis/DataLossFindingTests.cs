@@ -129,7 +129,7 @@ public sealed class DataLossFindingTests
             ClusterStatus.Of(Emptied(ModelFacts.Of(new([Up, Up, Up]), host => host with { Backups = [scheduled] }), 1)).NextSteps;
 
         Assert.Equal(["Copy-EtcdBackup", KeepCmdlet, "Restore-EtcdCluster"], steps.Select(step => step.Cmdlet));
-        Assert.Equal(EtcdActionCondition.ProblemPersists, steps[2].Condition);
+        Assert.Equal(EtcdActionCondition.ProblemPersists | EtcdActionCondition.EarlierDataIsWanted, steps[2].Condition);
     }
 
     [Fact]
@@ -172,7 +172,8 @@ public sealed class DataLossFindingTests
         EtcdAction last = ClusterStatus.Of(ModelFacts.Of(new([Up, Wiped, Wiped])) with { Snapshots = [unknown] }).NextSteps[1];
 
         Assert.Equal(
-            (EtcdActionCondition.SnapshotIsOfThisCluster, unknown.Identity.Name), (last.Condition, last.Parameters["SourceCluster"]));
+            (EtcdActionCondition.SnapshotIsOfThisCluster | EtcdActionCondition.NoNewerCopyExists, unknown.Identity.Name),
+            (last.Condition, last.Parameters["SourceCluster"]));
 
         static EtcdSnapshotMember Member(string id) => new(id, "t0") { PeerUrls = ["https://10.0.0.8:2380"] };
     }

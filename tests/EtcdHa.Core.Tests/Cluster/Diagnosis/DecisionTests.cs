@@ -130,7 +130,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
 
         foreach (EtcdFinding finding in findings.Where(f => f.IsProblem))
         {
-            foreach (EtcdAction action in finding.Actions.Where(action => model.Holds(finding, action.Condition, hostsReturn)))
+            foreach (EtcdAction action in finding.Actions.Where(action => model.AllHold(finding, action.Condition, hostsReturn)))
             {
                 trace.Add($"  {finding.Id}: {action}");
                 if (model.Run(finding, action, hostsReturn) is { } next)

@@ -17,7 +17,7 @@ public sealed class GuessedMemberListTests
 
         Assert.Equal(EtcdClusterState.Unknown, status.State);
         Assert.DoesNotContain(status.Findings, finding => finding.Id == EtcdFindingId.QuorumLost);
-        Assert.Equal([OtherMemberExists, NoOtherMemberExists], status.NextSteps.Select(step => step.Condition));
+        Assert.Equal([OtherMemberExists, NoOtherMemberExists | NoNewerCopyExists], status.NextSteps.Select(step => step.Condition));
         Assert.StartsWith("Import-EtcdCluster <other node> -Name prod ", status.NextSteps[0].Command, StringComparison.Ordinal);
         Assert.EndsWith(" -ConfirmMemberList", status.NextSteps[1].Command, StringComparison.Ordinal);
     }

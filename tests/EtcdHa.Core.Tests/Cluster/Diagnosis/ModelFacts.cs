@@ -56,6 +56,8 @@ internal static class ModelFacts
             IsControlPlaneStopped = model.Hosts[i].IsControlPlaneStopped,
             Log = model.IsRejected(i) ? "the member has been permanently removed from the cluster" : "",
             Position = model.Hosts[i].Data == Data.Empty ? null : new(RevisionOf(model.Hosts[i].Data), 1, 1),
+            StoredMembers = !model.IsServing(i) ? null
+                : new([], [.. model.Indexes.Where(j => model.RoleIn(model.Hosts[i].Data, j) == Role.Removed).Select(j => $"{j + 1}")]),
         });
         return new ClusterFacts(topology, staged, [.. hosts.Select(change ?? (host => host))], Now).With(view) with
         {

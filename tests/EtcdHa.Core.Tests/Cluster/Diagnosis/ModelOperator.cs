@@ -13,6 +13,9 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// </summary>
 internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 {
+    public bool AllHold(EtcdFinding finding, EtcdActionCondition conditions, bool hostsReturn)
+        => Enum.GetValues<EtcdActionCondition>().Where(one => conditions.HasFlag(one)).All(one => Holds(finding, one, hostsReturn));
+
     public bool Holds(EtcdFinding finding, EtcdActionCondition condition, bool hostsReturn) => condition switch
     {
         EtcdActionCondition.None or EtcdActionCondition.DataIsUnwanted or EtcdActionCondition.MaintenanceIsFinished => true,
@@ -60,7 +63,8 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
 
     private static bool Says(EtcdAction action, string text) => action.Description.Contains(text, StringComparison.Ordinal);
 
-    private static bool Offers(EtcdFinding finding, EtcdActionCondition condition) => finding.Actions.Any(a => a.Condition == condition);
+    private static bool Offers(EtcdFinding finding, EtcdActionCondition condition)
+        => finding.Actions.Any(a => a.Condition.HasFlag(condition));
 
     // Submits the request that the cmdlet would create from the action's parameters.
     private void Submit(ChangeRequest request, EtcdAction action)
@@ -96,7 +100,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     private ModelCluster? Manual(EtcdFinding finding, EtcdAction action, bool hostsReturn)
     {
         int[] members = Indexes(action.Members);
-        if (action.Condition == EtcdActionCondition.HostCanReturn || finding.Id == EtcdFindingId.CheckFailed)
+        if (action.Condition.HasFlag(EtcdActionCondition.HostCanReturn) || finding.Id == EtcdFindingId.CheckFailed)
         {
             ModelCluster next =
                 model.With(members, h => hostsReturn || h.Pod == Pod.Running ? h with { IsReachable = true, Pod = Pod.Running } : h);
@@ -217,7 +221,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         Require(
             model.Live == Data.Own
                 || model.Hosts[member] is not { Data: Data.Own, IsReachable: true }
-                || action.Condition == EtcdActionCondition.DataIsUnwanted,
+                || action.Condition.HasFlag(EtcdActionCondition.DataIsUnwanted),
             "newer data is moved aside without a question");
     }
 
@@ -250,7 +254,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         };
         Submit(request, action);
         Require(model.Indexes.Where(i => !model.Hosts[i].IsUsable).SequenceEqual(lost), "-LostMember does not name the unusable hosts");
-        if (action.Condition == EtcdActionCondition.RestoreIsWanted)
+        if (action.Condition.HasFlag(EtcdActionCondition.RestoreIsWanted))
         {
             bool isInPlace = model.Hosts.All(h => !h.IsUsable || h.Data == Data.Own);
             Require(model.Unfinished != Unfinished.RestoreSwapped || isInPlace, "resuming discards what the restored members have written");

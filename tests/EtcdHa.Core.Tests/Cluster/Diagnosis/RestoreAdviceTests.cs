@@ -113,7 +113,9 @@ public sealed class RestoreAdviceTests
         Assert.EndsWith("-FromMember infra1 -ClusterName prod -Rollback", steps[1].Command, StringComparison.Ordinal);
         Assert.All(
             steps.Skip(1),
-            step => Assert.Equal(("Restore-EtcdCluster", EtcdActionCondition.ProblemPersists), (step.Cmdlet, step.Condition)));
+            step => Assert.Equal(
+                ("Restore-EtcdCluster", EtcdActionCondition.ProblemPersists | EtcdActionCondition.NoNewerCopyExists),
+                (step.Cmdlet, step.Condition)));
     }
 
     [Fact]

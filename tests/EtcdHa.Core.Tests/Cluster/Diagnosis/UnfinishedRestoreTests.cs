@@ -57,7 +57,7 @@ public sealed class UnfinishedRestoreTests
             ClusterStatus.Of(ModelFacts.Of(new([Stopped, Stopped, Stopped], Unfinished.RestoreSwapped))).NextSteps;
 
         Assert.Equal((RestoreIsWanted, "", false), (steps[0].Condition, steps[0].DataLoss, steps[0].Parameters.ContainsKey("Rollback")));
-        Assert.All(steps.Skip(1), step => Assert.Equal(ProblemPersists, step.Condition));
+        Assert.All(steps.Skip(1), step => Assert.Equal(ProblemPersists | NoNewerCopyExists, step.Condition));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal sealed partial record AdvisedStep(EtcdAction Action)
 
     public bool IsImport => Action.Cmdlet == "Import-EtcdCluster";
 
-    public bool IsLastResort => Action.Condition == EtcdActionCondition.ProblemPersists;
+    public bool IsLastResort => Action.Condition.HasFlag(EtcdActionCondition.ProblemPersists);
 
     public bool NeedsSnapshot => Says("<snapshot>") || Says("Copy the snapshot to ");
 

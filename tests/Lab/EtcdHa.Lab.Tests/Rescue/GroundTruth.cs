@@ -30,7 +30,10 @@ internal sealed class GroundTruth(RescueCase row, RescueCluster cluster, Inciden
         => cluster.Live.FirstOrDefault(host => topology.Members.All(member => member.Address != host.Address));
 
     /// <summary>The conditions are compared by name, so that the test also compiles against a commit that lacks some of them.</summary>
-    public bool Holds(AdvisedStep step, EtcdTopology topology, bool hasWaited) => step.Action.Condition.ToString() switch
+    public bool Holds(AdvisedStep step, EtcdTopology topology, bool hasWaited)
+        => step.Action.Condition.ToString().Split(", ").All(condition => Holds(condition, step, topology, hasWaited));
+
+    private bool Holds(string condition, AdvisedStep step, EtcdTopology topology, bool hasWaited) => condition switch
     {
         "None" or "MaintenanceIsFinished" or "OutageIsAcceptable" or "SnapshotIsOfThisCluster" => true,
         "NotInstalled" or "MemberIsUnwanted" => false,

@@ -20,7 +20,7 @@ public sealed class SurvivorTests(OwnClusters clusters)
         {
             folder.Succeed($"Import-EtcdCluster {OperatorFolder.SshTarget(cluster.Hosts[0])} -Name prod | Export-EtcdTopology ./etcd.yaml");
             restore = folder.Succeed($"T | Get-EtcdCluster -BackupPath '{cluster.Root}'").As<EtcdClusterStatus>().Single().NextSteps
-                .First(step => step.Condition == EtcdActionCondition.NoOtherMemberExists).Command;
+                .First(step => step.Condition.HasFlag(EtcdActionCondition.NoOtherMemberExists)).Command;
             int lost = restore.IndexOf("-LostMember", StringComparison.Ordinal);
             int confirmation = restore.IndexOf("-ConfirmMemberList", StringComparison.Ordinal);
 

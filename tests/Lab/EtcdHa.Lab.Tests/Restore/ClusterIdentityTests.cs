@@ -157,7 +157,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         => folder.Succeed($"T | Get-EtcdCluster {options}").As<EtcdClusterStatus>().Single();
 
     private static EtcdAction FirstForEarlierData(EtcdClusterStatus status)
-        => status.NextSteps.First(step => step.Condition != EtcdActionCondition.PresentDataIsWanted);
+        => status.NextSteps.First(step => !step.Condition.HasFlag(EtcdActionCondition.PresentDataIsWanted));
 
     private static string Uid(OperatorFolder folder) => folder.Succeed("(T).ClusterUid").As<string>().Single();
 }

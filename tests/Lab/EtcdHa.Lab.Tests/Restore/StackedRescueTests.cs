@@ -171,7 +171,7 @@ public sealed class StackedRescueTests(OwnClusters clusters)
         folder.Succeed(command!);
 
         string? CommandOf(EtcdClusterStatus now) => now.NextSteps
-            .Where(step => step.Condition == EtcdActionCondition.None || step.Condition == condition)
+            .Where(step => step.Condition == EtcdActionCondition.None || step.Condition.HasFlag(condition))
             .Select(step => step.Command).FirstOrDefault(text => text.Length > 0 && now.Findings.Any(f => f.Id == finding));
     }
 

@@ -40,7 +40,7 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
         MemberData.WhileStopped(Hosts, "sed -i '/--listen-peer-urls/s/:2380/:2390/' /var/tmp/etcd.yaml");
         Parallel.ForEach(Hosts, host => host.Root("until pgrep -x etcd; do sleep 0.1; done"));
         EtcdAction restore = Step(folder, step => step.Cmdlet == "Restore-EtcdCluster", "-ThroughSsh");
-        Assert.Equal(EtcdActionCondition.ProblemPersists, restore.Condition);
+        Assert.True(restore.Condition.HasFlag(EtcdActionCondition.ProblemPersists), $"{restore.Condition}");
         folder.Succeed(restore.Command);
 
         Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
@@ -72,7 +72,7 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
         InterruptAfterStop(first);
         using (var second = OperatorFolder.Import(root + "/second", ""))
         {
-            EtcdAction abandon = Step(second, step => step.Condition == EtcdActionCondition.ChangeIsUnwanted, backups);
+            EtcdAction abandon = Step(second, step => step.Condition.HasFlag(EtcdActionCondition.ChangeIsUnwanted), backups);
             Parallel.ForEach(Hosts, host => host.Root(string.Join('\n', ShellAdvice.CommandsIn(abandon.Description))));
             Parallel.ForEach(Hosts, host => host.Settle());
             Assert.Equal("yes", Hosts[0].Ctl("ctl get later --print-value-only"));
@@ -83,7 +83,7 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
         Assert.Contains("the interrupted run has saved", Plan(first), StringComparison.Ordinal);
         using var third = OperatorFolder.Import(root + "/third", "");
         EtcdAction resume = Step(third, _ => true, backups);
-        Assert.Equal(EtcdActionCondition.RestoreIsWanted, resume.Condition);
+        Assert.True(resume.Condition.HasFlag(EtcdActionCondition.RestoreIsWanted), $"{resume.Condition}");
         third.Succeed(resume.Command);
 
         Assert.Equal("", Hosts[0].Ctl("ctl get later --print-value-only"));

@@ -99,14 +99,14 @@ public sealed class StackedRunbookTests : IDisposable
     public void An_import_from_the_damaged_first_node_ends_with_a_repair_and_the_same_objects_on_every_node()
     {
         Build();
-        string snapshot = First.Root("""
-            cd /etc/kubernetes/pki/etcd
-            crictl exec $(crictl ps -q --name '^etcd$') etcdctl --cacert $PWD/ca.crt --cert $PWD/peer.crt --key $PWD/peer.key \
-                snapshot save /var/lib/etcd/night.db >&2
-            base64 -w0 /var/lib/etcd/night.db
-            """);
         string backups = Directory.CreateDirectory($"{_workstation.Folder}/backups").FullName;
-        File.WriteAllBytes($"{backups}/night.db", Convert.FromBase64String(snapshot));
+        foreach (string name in (string[])["ca.crt", "peer.crt", "peer.key"])
+        {
+            File.WriteAllText($"{_workstation.Folder}/{name}", First.Root($"cat /etc/kubernetes/pki/etcd/{name}"));
+        }
+
+        Succeed($"& '{LabEnvironment.EtcdctlProgram}' --cacert ca.crt --cert peer.crt --key peer.key "
+            + $"--endpoints https://{First.Address}:2379 snapshot save '{backups}/night.db' 2>$null");
         First.Kubectl("create configmap later");
         First.Root($"{DamageDatabase}; kill -KILL $(pgrep -x etcd)");
         First.Root("until grep -qs panic /var/log/pods/kube-system_etcd-*/etcd/*.log; do sleep 1; done", timeoutSec: 180);
@@ -114,7 +114,7 @@ public sealed class StackedRunbookTests : IDisposable
 
         Succeed(Import);
         EtcdAction step = NextStep();
-        if (step.Condition == EtcdActionCondition.OtherMemberExists)
+        if (step.Condition.HasFlag(EtcdActionCondition.OtherMemberExists))
         {
             Succeed(step.Command.Replace("<other node>", $"ubuntu@{_nodes[1].Address}", StringComparison.Ordinal));
             step = NextStep();

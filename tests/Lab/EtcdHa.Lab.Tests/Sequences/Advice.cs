@@ -63,8 +63,8 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
         }
     }
 
-    /// <summary>Whether the action asks if its snapshot is the cluster's. Only the text shows that if another condition follows.</summary>
-    public bool DoubtsSnapshot => Evidence.Contains(" is from this cluster, ", StringComparison.Ordinal);
+    /// <summary>Whether the action asks if its snapshot is the cluster's.</summary>
+    public bool DoubtsSnapshot => Condition.Contains("SnapshotIsOfThisCluster", StringComparison.Ordinal);
 
     public bool IsProblem => Severity is "Warning" or "Critical";
 
@@ -81,17 +81,10 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
         bool hasOtherMember = now.MissingFrom(topology) is not null;
         string[] lost = Values("LostMember");
 
-        // An action has only its last condition as a value, but its switches show the others.
-        bool hidesMember = hasOtherMember && Command.Contains("-ConfirmMemberList", StringComparison.Ordinal);
-        bool hasWrongSnapshot = DoubtsSnapshot && !Values("SnapshotPath").All(backups.IsOwn);
-        if (hidesMember || hasWrongSnapshot || !lost.All(IsLost))
+        return lost.All(IsLost) && Condition.Split(", ").All(condition => condition switch
         {
-            return false;
-        }
-
-        return Condition switch
-        {
-            "None" or "MaintenanceIsFinished" or "NoNewerCopyExists" or "SnapshotIsOfThisCluster" => true,
+            "None" or "MaintenanceIsFinished" or "NoNewerCopyExists" => true,
+            "SnapshotIsOfThisCluster" => Values("SnapshotPath").All(backups.IsOwn),
             "ChangedElsewhere" => !hosts.Contains(gone) && hosts.Any(host => now[host].HasData),
             "HostIsGone" => hosts.Contains(gone) || lost.Length > 0,
             "HostCanReturn" => !hosts.Contains(gone),
@@ -109,8 +102,8 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
             "ChangeIsUnwanted" => Finding == "RestoreUnfinished",
             "RestoreIsWanted" => !LosesData && !Command.Contains("<snapshot>", StringComparison.Ordinal),
             "MemberIsUnwanted" or "OutageIsAcceptable" or "" => false,
-            _ => throw new NotSupportedException($"The sequences have no answer to the condition {Condition}."),
-        };
+            _ => throw new NotSupportedException($"The sequences have no answer to the condition {condition}."),
+        });
 
         bool IsLost(string name) => topology.Members.FirstOrDefault(member => member.Name == name) is { } named
             ? named.Host == gone
