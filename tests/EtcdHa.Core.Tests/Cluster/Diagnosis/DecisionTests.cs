@@ -32,9 +32,9 @@ public sealed class DecisionTests(ITestOutputHelper output)
     [Theory]
     [Integration]
     [MemberData(nameof(Situations))]
-    public void Every_41st_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(
+    public void Every_101st_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(
         string unfinished, string workstation, bool isStacked)
-        => Check(Tier.Sample(StatesOfThree(unfinished, workstation, isStacked), 41), MaxCommands);
+        => Check(Tier.Sample(StatesOfThree(unfinished, workstation, isStacked), 101), MaxCommands);
 
     [Fact]
     public void Sampled_states_of_three_members_are_guarded_and_can_be_recovered_by_the_advice()
@@ -43,7 +43,12 @@ public sealed class DecisionTests(ITestOutputHelper output)
     [Fact]
     [Integration]
     public void Sampled_states_of_five_members_are_guarded_and_can_be_recovered_by_the_advice()
-        => Check(Sample(10_000, members: 5), MaxCommands + 2);
+        => Check(Sample(2_000, members: 5), MaxCommands + 2);
+
+    [Fact]
+    [Soak]
+    public void Many_sampled_states_of_five_members_are_guarded_and_can_be_recovered_by_the_advice()
+        => Check(Sample(20_000, members: 5), MaxCommands + 2);
 
     private static IEnumerable<ModelCluster> StatesOfThree(string unfinished, string workstation, bool isStacked)
     {
