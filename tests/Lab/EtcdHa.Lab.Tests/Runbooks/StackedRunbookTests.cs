@@ -110,7 +110,12 @@ public sealed class StackedRunbookTests : IDisposable
         First.Kubectl("create configmap later");
         First.Root($"{DamageDatabase}; kill -KILL $(pgrep -x etcd)");
         First.Root("until grep -qs panic /var/log/pods/kube-system_etcd-*/etcd/*.log; do sleep 1; done", timeoutSec: 180);
-        _nodes[1].Kubectl("create configmap last");
+
+        // The write fails until the other nodes have elected a leader.
+        _nodes[1].Root("""
+            export KUBECONFIG=/etc/kubernetes/admin.conf
+            until kubectl get configmap last; do kubectl create configmap last || sleep 1; done
+            """, timeoutSec: 180);
 
         Succeed(Import);
         EtcdAction step = NextStep();
