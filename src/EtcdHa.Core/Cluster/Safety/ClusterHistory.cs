@@ -129,12 +129,38 @@ internal sealed partial record ClusterHistory(ClusterIdentity Cluster)
         return (relation, relation >= Relation.RolledBack ? place!.Depth : 0, copy.Revision);
     }
 
+    /// <summary>Returns the timeline of a restore's source, among the ancestors of the restored cluster.</summary>
+    /// <param name="recorded">
+    /// Null for a snapshot that names no timeline. It cannot be from one whose restore has bumped the revision above the snapshot's.
+    /// </param>
+    public Timeline SourceOf(Timeline parent, Timeline? recorded, long revision)
+    {
+        return parent.Lineage.FirstOrDefault(timeline => timeline.Is(recorded)) ?? parent.Lineage.First(timeline => !BeganAbove(timeline));
+
+        bool BeganAbove(Timeline timeline) => timeline.IsRestore && revision > 0
+            && On(timeline).Where(known => known.Revision > 0).Min(known => (long?)known.Revision) >= revision + ClusterRecord.MinimumBump;
+    }
+
     public bool HasKey(UidKey member) => member.Uid is not null && member.Uid == (Cluster.Uid ?? member.Uid);
 
     private IEnumerable<KnownRevision> On(Timeline timeline) => Revisions.Where(known => timeline.Is(known.Timeline));
 
-    private bool IsRolledBack(KnownRevision copy) => Current!.Lineage.TakeWhile(later => !later.Is(copy.Timeline))
-        .Any(later => later.IsRestore && later.Revision < copy.Revision);
+    // Follows the data back through the sources of the restores. A timeline that this path skips has been discarded as a whole.
+    private bool IsRolledBack(KnownRevision copy)
+    {
+        Timeline? later = Current;
+        while (later is not null && !later.Is(copy.Timeline))
+        {
+            if (later.IsRestore && later.Revision < copy.Revision)
+            {
+                return true;
+            }
+
+            later = later.Source;
+        }
+
+        return later is null;
+    }
 
     // Such a copy was made after a break, although nothing had recorded the break yet.
     private bool HasLostKey(KnownRevision copy) => copy is { HasUidKey: false, Timeline.IsOpen: false }

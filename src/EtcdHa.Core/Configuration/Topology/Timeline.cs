@@ -40,6 +40,12 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
     /// </summary>
     public long Revision { get; private init; }
 
+    /// <summary>
+    /// The timeline whose data this one continues. That is the parent, unless a restore has used a backup of an earlier ancestor. The text
+    /// then names that ancestor before the revision, as in <c>c3:restore:a1:1300</c>.
+    /// </summary>
+    public Timeline? Source => Parent?.Lineage.FirstOrDefault(ancestor => ancestor.Name == SourceName) ?? Parent;
+
     public string Name => Number == 0 ? ClusterId : string.Create(CultureInfo.InvariantCulture, $"{ClusterId}.{Number}");
 
     /// <summary>Whether the timeline began with a break that the operator has not answered. It is never a parent.</summary>
@@ -65,6 +71,8 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
         }
     }
 
+    private string? SourceName { get; init; }
+
     /// <summary>
     /// Parses the text of <see cref="ToString"/>. Returns the ID's first timeline if the text is invalid or is for another ID.
     /// </summary>
@@ -85,6 +93,7 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
                 Parent = last,
                 Origin = Enum.Parse<TimelineOrigin>(match.Groups["origin"].Value, ignoreCase: true),
                 Revision = NumberIn(match.Groups["revision"]),
+                SourceName = match.Groups["source"].Success ? match.Groups["source"].Value : null,
             };
         }
 
@@ -96,6 +105,9 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
     /// <summary>Returns a timeline that follows this one. It replaces an open break, so repeated wipes do not lengthen the chain.</summary>
     public Timeline Next(string clusterId, int number, TimelineOrigin origin, long revision)
         => new(clusterId, number) { Parent = Accepted, Origin = origin, Revision = revision };
+
+    /// <param name="source">The parent, or one of its ancestors.</param>
+    public Timeline RestoredFrom(Timeline source) => this with { SourceName = source.Is(Parent) ? null : source.Name };
 
     /// <summary>Returns this timeline after the operator has chosen its data.</summary>
     public Timeline Keep() => IsOpen ? this with { Origin = TimelineOrigin.Kept } : this;
@@ -110,10 +122,18 @@ internal sealed partial record Timeline(string ClusterId, int Number = 0)
     /// <summary>Compares the names. Two records of one timeline may differ in what they know about its past.</summary>
     public bool Is(Timeline? other) => ClusterId == other?.ClusterId && Number == other.Number;
 
-    public override string ToString() => string.Join(',', Lineage.Reverse().Select(timeline => timeline.Parent is null
-        ? timeline.Name
-        : string.Create(CultureInfo.InvariantCulture, $"{timeline.Name}:{timeline.Origin}:{timeline.Revision}").ToLowerInvariant()));
+    public override string ToString()
+    {
+        if (Parent is null)
+        {
+            return Name;
+        }
 
-    [GeneratedRegex(@"\A(?<id>[0-9a-f]{1,16})(\.(?<number>[0-9]{1,9}))?(:(?<origin>restore|fork|break|kept):(?<revision>[0-9]{1,18}))?\z")]
+        string source = SourceName is null ? "" : $"{SourceName}:";
+        return string.Create(CultureInfo.InvariantCulture, $"{Parent},{Name}:{Origin.ToString().ToLowerInvariant()}:{source}{Revision}");
+    }
+
+    [GeneratedRegex(@"\A(?<id>[0-9a-f]{1,16})(\.(?<number>[0-9]{1,9}))?"
+        + @"(:(?<origin>restore|fork|break|kept)(:(?<source>[0-9a-f.]{1,26}))?:(?<revision>[0-9]{1,18}))?\z")]
     private static partial Regex Part();
 }

@@ -55,7 +55,8 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
             parent = chosen.Keep();
         }
 
-        return parent.Next(id, number: 0, StopsParent(state, parent) ? TimelineOrigin.Restore : TimelineOrigin.Fork, sourceRevision);
+        return parent.Next(id, number: 0, StopsParent(state, parent) ? TimelineOrigin.Restore : TimelineOrigin.Fork, sourceRevision)
+            .RestoredFrom(History.SourceOf(parent, RecordedTimeline(parent), sourceRevision));
     }
 
     /// <summary>Checks that the data is the cluster's own, or that the operator has named its cluster.</summary>
@@ -84,6 +85,10 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
             ? new EtcdClusterException(EtcdError.RestoreSourceForeign, source, Found.Name, named, Cluster.Name) { Subject = named }
             : new EtcdClusterException(EtcdError.RestoreSourceUnidentified, source, Found.Name, named, members) { Subject = named };
     }
+
+    private Timeline? RecordedTimeline(Timeline parent) => source.Content is { } snapshot
+        ? OwnBackup?.Timeline ?? context.Guard?.Facts.RevisionOf(new SavedSnapshot(snapshot)).Timeline
+        : parent.Lineage.FirstOrDefault(timeline => timeline.ClusterId == Survivor?.ClusterId);
 
     // A blank or silent host shows nothing about the parent, even at its address: a rehearsal may run in an isolated network.
     private bool StopsParent(RestoreState state, Timeline parent)

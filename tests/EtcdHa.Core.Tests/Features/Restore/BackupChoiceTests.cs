@@ -19,6 +19,8 @@ public sealed class BackupChoiceTests
     [InlineData("a rehearsal that has no later backup of production", "a", "10", "10 a", Rehearsal)]
     [InlineData("two rollbacks", null, "2000", "10 a", "1000 a,b:restore:10", "2000 a,b:restore:10,c:restore:10")]
     [InlineData("two rollbacks that the topology has missed", "a", "2000", "10 a", "2000 a,b:restore:10,c:restore:10")]
+    [InlineData("an undone rollback", "c", "7", "4 a", "7 a", "1000 a,b:restore:4", "damaged 2000 a,b:restore:4,c:restore:a:7")]
+    [InlineData("a restore of rolled back data", "c", "1000", "7 a", "1000 a,b:restore:4", "damaged 2000 a,b:restore:4,c:restore:1000")]
     [InlineData("a break whose data was kept", "a", "5", "20 a", "5 a,a.1:kept:20")]
     public void A_folder_stands_for_the_best_backup_of_the_clusters_timeline(
         string history, string? clusterId, string expected, params string[] backups)
@@ -41,13 +43,7 @@ public sealed class BackupChoiceTests
 
     [Fact]
     public void A_rehearsal_is_not_chosen_because_the_backups_of_the_original_are_damaged()
-    {
-        EtcdBackup original = Backup("20 a", 0);
-        EtcdSnapshot damaged = original.Snapshot with { Findings = [new(EtcdSnapshotFault.ChecksumMismatch, "changed")] };
-
-        Assert.Throws<EtcdStagingException>(
-            () => new BackupChoice("prod", path => path).BestIn("/", [original with { Snapshot = damaged }, Backup(Rehearsal, 1)]));
-    }
+        => Assert.Throws<EtcdStagingException>(() => Choose(clusterId: null, rollsBack: false, ["damaged 20 a", Rehearsal]));
 
     private static string Choose(string? clusterId, bool rollsBack, string[] backups)
     {
@@ -57,6 +53,12 @@ public sealed class BackupChoiceTests
 
     private static EtcdBackup Backup(string text, int index)
     {
+        if (text.Split(' ', 2) is ["damaged", var rest])
+        {
+            EtcdBackup intact = Backup(rest, index);
+            return intact with { Snapshot = intact.Snapshot with { Findings = [new(EtcdSnapshotFault.ChecksumMismatch, "changed")] } };
+        }
+
         string[] words = text.Split(' ');
         Timeline timeline = Timeline.Parse(words[1], words[1].Split(',')[^1][..1]);
         long revision = long.Parse(words[0], CultureInfo.InvariantCulture);
