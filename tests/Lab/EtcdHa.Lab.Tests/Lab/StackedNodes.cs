@@ -72,13 +72,13 @@ internal sealed class StackedNodes : IDisposable
         string peers = string.Join(',', Hosts.Take(index + 1).Select(host => $"{host}=https://{host.Address}:2380"));
         Hosts[index].Write("/etc/kubernetes/pki/etcd/ca.key", File.ReadAllText(Staging + "/pki/etcd/ca.key"));
         Hosts[index].Root($"""
+            mv {MemberData.Manifest} {Edited}
+            while pgrep -x etcd; do sleep 0.1; done
             touch /etc/kubernetes/kubelet.conf
             sed -i '/^ExecStart=./s,$, --kubeconfig=/etc/kubernetes/kubelet.conf,' \
                 /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf
             systemctl daemon-reload
             systemctl restart kubelet
-            mv {MemberData.Manifest} {Edited}
-            while pgrep -x etcd; do sleep 0.1; done
             rm -rf /var/lib/etcd/member /var/lib/etcdha /home/ubuntu/kubeadmcfg.yaml
             sed -i -e 's|--listen-client-urls=|&https://127.0.0.1:2379,|' -e 's|--initial-cluster=.*|--initial-cluster={peers}|' \
                 -e s/state=new/state=existing/ -e /--initial-cluster-token=/d {Edited}

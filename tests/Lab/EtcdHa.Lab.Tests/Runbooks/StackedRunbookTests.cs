@@ -112,9 +112,9 @@ public sealed class StackedRunbookTests : IDisposable
         First.Root("until grep -qs panic /var/log/pods/kube-system_etcd-*/etcd/*.log; do sleep 1; done", timeoutSec: 180);
 
         // The write fails until the other nodes have elected a leader.
-        _nodes[1].Root("""
-            export KUBECONFIG=/etc/kubernetes/admin.conf
-            until kubectl get configmap last; do kubectl create configmap last || sleep 1; done
+        _nodes[1].Root($$"""
+            k() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://{{_nodes[1].Address}}:6443 "$@"; }
+            until k get configmap last; do k create configmap last || sleep 1; done
             """, timeoutSec: 180);
 
         Succeed(Import);
