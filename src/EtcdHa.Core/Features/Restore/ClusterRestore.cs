@@ -365,7 +365,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return;
         }
 
-        await Checks.RequireQuorumLostAsync(now, cancellationToken);
+        // The log no longer shows the damage just after the kubelet has restarted the container.
+        Dictionary<string, InspectedHost> judged = now.Hosts.Values
+            .Select(host => state.Hosts.GetValueOrDefault(host.Member.Name) is { IsDamaged: true } ? host with { LogsDamage = true } : host)
+            .ToDictionary(host => host.Member.Name);
+        await Checks.RequireQuorumLostAsync(now with { Hosts = judged }, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).Etcd
             is { Own.Count: > 0 } or { IsKubeletRunning: true, Manifest: not null })];
         if (running.Length > 0)
