@@ -31,7 +31,7 @@ internal sealed class Advice(ClusterFacts facts)
     /// <summary>Returns the proposals that would not be refused, as actions for the operator.</summary>
     public IReadOnlyList<EtcdAction> Actions(IEnumerable<Proposal> proposals) =>
     [
-        .. Allowed(proposals.Select(AskDuringDataLoss)).DistinctBy(p => p.Text)
+        .. WithReconnect([.. Allowed(proposals.Select(AskDuringDataLoss))]).DistinctBy(p => p.Text)
             .Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
     ];
 
@@ -54,6 +54,15 @@ internal sealed class Advice(ClusterFacts facts)
     public IEnumerable<Proposal> FirstAllowed(params IEnumerable<Proposal> alternatives) => Allowed(alternatives).Take(1);
 
     public IEnumerable<Proposal> Allowed(IEnumerable<Proposal> proposals) => proposals.Select(Allowed).OfType<Proposal>();
+
+    // A restore without the unreachable hosts gives up their data, so the step that brings them back comes first.
+    private IEnumerable<Proposal> WithReconnect(Proposal[] steps)
+    {
+        EtcdMember[] unreachable = [.. facts.Unreachable];
+        bool leavesHostsOut = steps.Any(step => step.Request is RestoreRequest && step.Condition.HasFlag(EtcdActionCondition.HostIsGone));
+        bool reconnects = steps.Any(step => step.Condition.HasFlag(EtcdActionCondition.HostCanReturn));
+        return leavesHostsOut && !reconnects && unreachable.Length > 0 ? steps.Prepend(Proposals.Reconnect(unreachable)) : steps;
+    }
 
     // While the cluster lacks data, any member may have the last copy of that data.
     private Proposal AskDuringDataLoss(Proposal proposal)

@@ -75,8 +75,9 @@ internal static class BackupFindings
             return [];
         }
 
+        bool hasEarlier = facts.Backups.Any(b => b.IsVerified && facts.Identity.Owns(ClusterIdentity.Of(b)) == Ownership.Ours);
         string evidence = newest is null
-            ? "the backup folders have no verified backup of this cluster"
+            ? $"the backup folders have no verified backup of this cluster{(hasEarlier ? " since its last restore" : "")}"
             : string.Create(
                 CultureInfo.InvariantCulture, $"the newest verified backup is from {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
         return [advice.Finding(BackupMissing, Warning, null, evidence, TakeBackup(facts))];

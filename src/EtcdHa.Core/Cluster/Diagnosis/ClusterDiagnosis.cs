@@ -39,13 +39,18 @@ internal static class ClusterDiagnosis
         EtcdFinding[] restore = [.. UnfinishedRestore.Findings(advice)];
         EtcdFinding[] memberChange = [.. UnfinishedFindings.OfMemberChange(advice)];
         bool updatesTopology = memberChange.Concat(UnfinishedRule.IsRestoring(facts) ? restore : []).Any(f => f.Actions.Count > 0);
+        EtcdFinding[] stale = updatesTopology ? [] : [.. LocalStateFindings.Of(advice)];
+
+        // A cluster that has been restored from another workstation only seems to have lost its quorum and its members.
+        bool isRestoredElsewhere =
+            facts is { IsOtherCluster: true, RunningClusterId: not null } && stale.Any(f => f is { IsProblem: true, Actions.Count: > 0 });
         EtcdFinding[] findings =
         [
             .. AccessFindings.OfAuthentication(advice),
             .. QuorumFindings.OfGuessedMemberList(advice),
             .. QuorumFindings.OfFaultTolerance(advice),
             .. HostFindings.OfDiskSpace(advice),
-            .. updatesTopology ? [] : LocalStateFindings.Of(advice),
+            .. stale,
             .. restore,
             .. memberChange,
             .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpired),
@@ -53,8 +58,7 @@ internal static class ClusterDiagnosis
             .. DataFindings.OfDataLoss(advice),
             .. SplitFindings.OfUnremoved(advice),
             .. DataFindings.OfConsistency(advice),
-            .. QuorumFindings.OfQuorumLoss(advice),
-            .. MemberFindings.Of(advice),
+            .. isRestoredElsewhere ? [] : QuorumFindings.OfQuorumLoss(advice).Concat(MemberFindings.Of(advice)),
             .. QuorumFindings.OfConnections(advice),
             .. HostFindings.OfSettings(advice),
             .. HostFindings.OfBootstrap(advice),

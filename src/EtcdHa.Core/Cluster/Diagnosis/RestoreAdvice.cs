@@ -57,6 +57,13 @@ internal static class RestoreAdvice
         return task is null ? null : $"First {task}. {Advice.AsEvidence(refusal!.Message)}.";
     }
 
+    /// <summary>Adds the switches without which a restore refuses the snapshot.</summary>
+    public static Proposal WithSwitches(ClusterFacts facts, SavedSnapshot saved, Proposal restore)
+    {
+        restore = saved.Content.Integrity == EtcdSnapshotIntegrity.Verified ? restore : restore.With("SkipHashCheck", true);
+        return facts.OwnerOf(saved) == Ownership.Ours ? restore : restore.With(Proposals.SourceCluster, saved.Identity.Name);
+    }
+
     /// <summary>Describes the data that a cluster with a break serves.</summary>
     public static string PresentData(ClusterFacts facts)
     {
@@ -319,12 +326,6 @@ internal static class RestoreAdvice
         string content = BackupFindings.Describe(saved.Content, saved.Backup) + note;
         Proposal restore = advice.Commands.Restore($"Restore the snapshot {Path.GetFileName(path)} ({content}).", SnapshotPath, path);
         return new(WithSwitches(advice.Facts, saved, restore), copy, saved.Content.ConsistentIndex) { Snapshot = saved };
-    }
-
-    private static Proposal WithSwitches(ClusterFacts facts, SavedSnapshot saved, Proposal restore)
-    {
-        restore = saved.Content.Integrity == EtcdSnapshotIntegrity.Verified ? restore : restore.With("SkipHashCheck", true);
-        return facts.OwnerOf(saved) == Ownership.Ours ? restore : restore.With(Proposals.SourceCluster, saved.Identity.Name);
     }
 
     // A shared name or address only selects the snapshots to ask the operator about. Their revisions say nothing about this cluster.

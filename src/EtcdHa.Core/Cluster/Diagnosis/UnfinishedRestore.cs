@@ -14,6 +14,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
 {
     private const string CannotResume = "you cannot resume";
+    private const string Unwanted = "the restore is no longer wanted";
 
     private static readonly string StartControlPlane = Shell(
         $"for file in {StoppedControlPlane.Folder}/*.yaml; do to={EtcdTopology.DefaultManifestDirectory}/${{file##*/}}; "
@@ -109,8 +110,8 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
         // A restore that has changed nothing may have been given up long ago, so the source that loses the least comes before it.
         bool hasChangedCluster = HasStoppedCluster() || !CanAbandon;
         steps.AddRange(hasChangedCluster && resume.Length > 0
-            ? [.. resume, .. Abandon(), .. others.Select(p => p.If(ProblemPersists, CannotResume))]
-            : [.. Abandon(), .. others, .. resume]);
+            ? [.. resume, .. Abandon(), .. Undo(), .. others.Select(p => p.If(ProblemPersists, CannotResume))]
+            : [.. Abandon(), .. Undo(), .. others, .. resume]);
         return steps;
     }
 
@@ -193,7 +194,24 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
                 + $"|| [ -e {MemberSteps.StoppedManifestPath} ] || [ ! -e $last ] "
                 + $"|| [ -z \"$(find {string.Join(' ', logs)} -name \"*.wal\" 2>/dev/null)\" ] || mv $last {MemberSteps.ManifestPath}");
         return End("Abandon the restore, and keep the data from before it.", marked.Any(LacksManifest) ? [putBack] : [])
-            .Select(p => p.When(CanAbandon).If(ChangeIsUnwanted, "the restore is no longer wanted"));
+            .Select(p => p.When(CanAbandon).If(ChangeIsUnwanted, Unwanted));
+    }
+
+    // Once most members have the restored data, only the snapshot that a rollback has saved brings back the earlier data.
+    private IEnumerable<Proposal> Undo()
+    {
+        if (CanAbandon || marked.Select(host => host.Restore!.UndoSnapshot).FirstOrDefault(file => file is not null) is not { } name)
+        {
+            return [];
+        }
+
+        string description = $"Restore the snapshot {name}, which has the data from before the rollback.";
+        Proposal undo = Facts.Snapshots.FirstOrDefault(saved => Path.GetFileName(saved.Content.Path) == name) is { } found
+            ? RestoreAdvice.WithSwitches(
+                Facts, found, advice.Commands.Restore(description, RestoreAdvice.SnapshotPath, found.Content.Path, replacesRunning: true))
+            : Proposals.Manual($"{description} The file is in the staging folder from which the rollback was started. "
+                + "To get the command, run Get-EtcdCluster with that staging folder.");
+        return [RestoreAdvice.IfHostsAreGone(Facts, undo.Discarding("the restored data", ChangeIsUnwanted, Unwanted))];
     }
 
     // Returns the step that starts the API servers and deletes the working files. Each command is safe on each of the step's hosts.

@@ -17,6 +17,14 @@ public sealed class DataLossFindingTests
     private static readonly ModelHost Wiped = new(Role.Voter, Data.Empty, Pod.Exited);
     private static readonly ClusterFacts Healthy = ModelFacts.Of(new([Up, Up, Up]));
 
+    [Fact]
+    public void A_topology_from_before_a_restore_does_not_make_healthy_members_look_lost()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(new([Up, Up, Up], Unfinished.None, Workstation.OldClusterId)));
+
+        Assert.Equal(EtcdFindingId.LocalStateStale, Assert.Single(status.Findings, f => f.IsProblem).Id);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(900)]

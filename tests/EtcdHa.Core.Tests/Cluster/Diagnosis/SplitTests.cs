@@ -69,6 +69,17 @@ public sealed class SplitTests
     }
 
     [Fact]
+    public async Task Starting_an_unreachable_host_comes_before_a_restore_without_it()
+    {
+        ClusterFacts facts = await ObserveAsync(Topology.ClusterId!, othersHaveQuorum: false);
+
+        IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts with { Hosts = [.. facts.Hosts.Take(2)] }).NextSteps;
+
+        Assert.Contains(steps, step => step.Condition.HasFlag(HostIsGone));
+        Assert.Contains(steps.TakeWhile(step => !step.Condition.HasFlag(HostIsGone)), step => step.Condition == HostCanReturn);
+    }
+
+    [Fact]
     public async Task Unreachable_members_that_were_never_removed_leave_the_topology_only_if_they_are_gone()
     {
         ClusterFacts facts = await ObserveAsync(new FakeHealth

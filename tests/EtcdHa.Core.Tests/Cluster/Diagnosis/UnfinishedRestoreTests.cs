@@ -60,6 +60,21 @@ public sealed class UnfinishedRestoreTests
         Assert.All(steps.Skip(1), step => Assert.Equal(ProblemPersists | NoNewerCopyExists, step.Condition));
     }
 
+    [Theory]
+    [InlineData("undo.db", "Restore-EtcdCluster")]
+    [InlineData("on-another-workstation.db", "")]
+    public void A_rollback_that_has_replaced_the_data_is_undone_with_the_snapshot_that_it_has_saved(string saved, string cmdlet)
+    {
+        ClusterFacts facts = ModelFacts.Of(
+            new([Stopped, Stopped, Stopped], Unfinished.RestoreSwapped), Recording(record => record with { UndoSnapshot = saved }));
+        SavedSnapshot undo = new(ModelFacts.Snapshot(facts.Topology, Path.Combine(ModelFacts.StagingPath, "undo.db"), revision: 100));
+
+        EtcdAction step = ClusterStatus.Of(facts with { Snapshots = [.. facts.Snapshots, undo] }).NextSteps[1];
+
+        Assert.Equal((ChangeIsUnwanted, cmdlet), (step.Condition, step.Cmdlet));
+        Wording.Mentions(step.ToString(), saved);
+    }
+
     [Fact]
     public void Stopped_API_servers_are_a_problem_without_a_record_and_without_a_quorum()
     {
