@@ -100,7 +100,7 @@ internal static class ClusterRecorder
                 record = new(history.TimelineOf(clusterId, hasKey: true, key.Revision), uid, key.Revision);
             }
 
-            Stage(context, record);
+            Stage(context.Staging, record);
         }
         catch (EtcdHaException e)
         {
@@ -112,12 +112,42 @@ internal static class ClusterRecorder
     }
 
     /// <summary>Saves a record in the staging folder, unless it has no revision or the folder belongs to another cluster.</summary>
-    public static void Stage(ClusterContext context, ClusterRecord record)
+    public static void Stage(StagingFolder folder, ClusterRecord record)
     {
-        if (record.Revision > 0 && TopologyStore.FindStaged(context.StagingPath)?.ClusterUid == record.Uid)
+        if (record.Revision > 0 && TopologyStore.FindStaged(folder.Path)?.ClusterUid == record.Uid)
         {
-            context.Staging.Files.WriteText(context.Staging.RecordPath, $"{record}\n");
+            folder.Files.WriteText(folder.RecordPath, $"{record}\n");
         }
+    }
+
+    /// <summary>
+    /// Saves a new break in the staging folder, if it is writable. The revision catches up by itself, and the break would then vanish
+    /// before the operator has answered it. A break that rests on one of several hosts is not saved, because that host may be wrong.
+    /// </summary>
+    public static void StageBreak(ClusterFacts facts)
+    {
+        bool isUnsettled = facts.IsMemberListDisputed || facts.Topology.IsMemberListGuessed || UnfinishedRule.IsRestoring(facts);
+        if (facts is not { Break: { } found, Identity.Uid: { } uid } || isUnsettled || found.Timeline.Is(facts.Staged.Record?.Timeline))
+        {
+            return;
+        }
+
+        if (facts.Topology.Members.Count > 1 && !facts.Hosts.All(IsShownWithout))
+        {
+            return;
+        }
+
+        try
+        {
+            ClusterRecord record = new(found.Timeline, uid, found.Revision) { HasUidKey = facts.UidKeys.Values.All(facts.History.HasKey) };
+            Stage(new(facts.Staged.Path), record);
+        }
+        catch (EtcdStagingException)
+        {
+            // Monitoring may have only read access.
+        }
+
+        bool IsShownWithout(InspectedHost host) => (facts with { Hosts = [.. facts.Hosts.Where(h => h != host)] }).Break is not null;
     }
 
     public static Task WriteAsync(

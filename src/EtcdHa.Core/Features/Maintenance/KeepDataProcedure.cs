@@ -62,6 +62,6 @@ internal sealed class KeepDataProcedure(ClusterContext context, KeepDataRequest 
             await ClusterRecorder.WriteAsync(Context, Topology.Members, [record], cancellationToken);
         }
 
-        ClusterRecorder.Stage(Context, record);
+        ClusterRecorder.Stage(Context.Staging, record);
     }
 }

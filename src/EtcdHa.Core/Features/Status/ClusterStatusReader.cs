@@ -22,7 +22,9 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         try
         {
             // WaitAsync enforces the timeout even if the query ignores its cancellation token.
-            return ClusterStatus.Of(await ReadFactsAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token));
+            ClusterFacts facts = await ReadFactsAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token);
+            ClusterRecorder.StageBreak(facts);
+            return ClusterStatus.Of(facts);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {

@@ -28,7 +28,9 @@ namespace EtcdHa.Commands;
 /// <para>The Findings property has the results. Each finding has a stable Id, a Severity, the Evidence, a Runbook and its Actions. A
 /// command is recommended only if its preconditions hold. The NextSteps property lists the actions in order: use the first one whose
 /// Condition is true, and then run the cmdlet again.</para>
-/// <para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder or from a member's
+/// <para>The cmdlet changes no host. If it finds that the cluster may have lost data, it notes that in the staging folder, so that the
+/// finding stays until you answer it.</para>
+/// <para>The cmdlet queries etcd with the healthcheck-client certificate from the staging folder or from a member's
 /// host. Use -ThroughSsh if etcd's client port is not reachable from this computer, and -SkipHostCheck if you cannot log in to the hosts.
 /// If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the queries of other clusters. If a
 /// topology cannot be read, the cmdlet writes a non-terminating error.</para>

@@ -31,6 +31,48 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void After_an_undone_rollback_a_folder_stands_for_the_data_from_before_that_rollback()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        folder.Succeed("$early = T | Backup-EtcdCluster ./backups");
+        hosts[0].Ctl("ctl put kept yes");
+        folder.Succeed($"""
+            T | Backup-EtcdCluster ./backups
+            T | Restore-EtcdCluster -SnapshotPath $early.Path -Rollback {Name}
+            T | Restore-EtcdCluster -SnapshotPath (Get-Item etcd-staging/snapshot-*.db).FullName -Rollback {Name}
+            """);
+
+        MemberData.LoseHost([.. hosts]);
+        folder.Succeed($"T | Restore-EtcdCluster -SnapshotPath ./backups {Name}");
+
+        Assert.Equal("yes", hosts[0].Kept());
+    }
+
+    [LabFact]
+    public void A_break_that_the_status_has_shown_stays_after_the_revision_has_caught_up()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        MemberData.WhileStopped(hosts, "cp -a /var/lib/etcd/member /var/lib/etcd/earlier");
+        folder.Succeed("T | Test-EtcdClusterHealth -Wait");
+        hosts[0].Ctl("for i in $(seq 5); do ctl put later $i; done");
+        folder.Succeed("T | Backup-EtcdCluster ./backups");
+        MemberData.WhileStopped(hosts, "cd /var/lib/etcd; rm -r member; mv earlier member");
+        folder.Succeed("T | Test-EtcdClusterHealth -Wait");
+        Assert.True(HasBreak());
+
+        hosts[0].Ctl("for i in $(seq 10); do ctl put new $i; done");
+        Assert.True(HasBreak());
+
+        folder.Succeed($"T | Confirm-EtcdClusterData {Name}");
+        Assert.False(HasBreak());
+
+        bool HasBreak() => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().Findings
+            .Any(finding => finding.Id == EtcdFindingId.ClusterDataLost);
+    }
+
+    [LabFact]
     public void Two_operators_get_the_same_UID_and_it_survives_a_restore_from_the_last_member_with_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
