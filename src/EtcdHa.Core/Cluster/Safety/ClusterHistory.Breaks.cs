@@ -53,10 +53,17 @@ internal sealed partial record ClusterHistory
         // The revision also catches up by itself. The earlier data is back only if its key is, or if a restore has bumped the revision.
         bool mayHaveCaughtUp = (latest.IsOpen && hadKey) || (!isSameId && last is not null);
         bool hasEarlierData = hasKey && revision >= reached && (!mayHaveCaughtUp || revision >= reachedSince + ClusterRecord.MinimumBump);
+        if (hasEarlierData && latest.Accepted.ClusterId != clusterId)
+        {
+            return latest.Next(clusterId, isSameId ? latest.Number : last + 1 ?? 0, TimelineOrigin.Restore, revision: 0);
+        }
+
         if (hasEarlierData)
         {
-            return latest.Accepted.ClusterId == clusterId ? latest.Accepted
-                : latest.Next(clusterId, isSameId ? latest.Number : last + 1 ?? 0, TimelineOrigin.Restore, revision: 0);
+            // A restore by hand can keep the cluster ID, so that only its bump shows it. The bump that began the timeline does not count.
+            long start = latest.Accepted.IsRestore ? latest.Accepted.Revision : 0;
+            bool isBumped = isSameId && reached > start && revision >= reached + ClusterRecord.MinimumBump;
+            return isBumped ? latest.Next(clusterId, (last ?? 0) + 1, TimelineOrigin.Restore, revision: 0) : latest.Accepted;
         }
 
         bool goesOn = isSameId && !(revision < reachedSince) && (hasKey || !hadKey);

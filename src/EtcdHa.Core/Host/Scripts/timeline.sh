@@ -66,6 +66,7 @@ find_timeline() {
     parse_timeline "$base"
     base_label=$label
     case ${base##*,} in *:restore:* | *:fork:*) reached=${base##*:} ;; esac
+    start=$reached
     for_evidence take_revision
     is_open "$latest" || reached_since=$reached
 
@@ -75,7 +76,12 @@ find_timeline() {
         [ $((reached_since + minimum_bump)) -le "$needed" ] || needed=$((reached_since + minimum_bump))
     fi
     if [ "$with_leader $with_key" = 'true true' ] && [ "$current" -ge "$needed" ]; then
-        if [ "${base_label%.*}" = "$cluster" ]; then timeline=$base
+        if [ "${base_label%.*}" = "$cluster" ]; then
+            timeline=$base
+            # A restore by hand can keep the cluster ID, so that only its bump shows it.
+            if [ -z "$later" ] && [ "$reached" -gt "$start" ] && [ "$current" -ge $((reached + minimum_bump)) ]; then
+                timeline=$base,$cluster.$((last_number + 1)):restore:0
+            fi
         elif [ -z "$later" ]; then timeline=$base,$latest_label:restore:0
         else timeline=$base,$cluster${own:+.$((last_number + 1))}:restore:0
         fi

@@ -39,12 +39,16 @@ internal static class TimelineCases
         ["a deleted UID key"] = new(["90"], ["80", "90"], "91 no-key", Broken, []),
         ["a host that has lost its record too"] = new(["0 no-key"], ["80", "90"], "500 no-key", Broken, []),
         ["a rollback by hand without a bump"] = new(["90"], ["80", "90"], "50", Broken, []),
-        ["a rollback by hand with a bump"] = new(["90"], ["80", "90"], "1000000050", "c", [80]),
+        ["a rollback by hand with a bump"] = new(["90"], ["80", "90"], "1000000050", "c,c.1:restore:0", []),
+        ["backups go on after a rollback with a bump"]
+            = new(["1000000050 c,c.1:restore:0"], ["80", "90", "1000000050 c,c.1:restore:0"], "1000000060", "c,c.1:restore:0", []),
+        ["a restore by EtcdHa has bumped the revision"] = new(["90 b", $"0 {Restored} no-key"], [], "1000000050", Restored, []),
         ["a rollback by hand that has caught up"] = new([$"50 {Broken}"], ["80", "90", $"50 {Broken}"], "500", Broken, []),
         ["backups go on after a break"]
             = new([$"200 {Broken} no-key"], ["80", "90", $"100 {Broken} no-key", $"200 {Broken} no-key"], "300 no-key", Broken, [100]),
         ["the old data directory is put back"] = new([$"5 {Broken} no-key"], ["80", "90", $"5 {Broken} no-key"], "95", "c", [80]),
-        ["a second rollback by hand, with a bump"] = new([$"50 {Broken}"], ["90", $"50 {Broken}"], "1000000090", "c", []),
+        ["a second rollback by hand, with a bump"]
+            = new([$"50 {Broken}"], ["90", $"50 {Broken}"], "1000000090", "c,c.2:restore:0", []),
         ["a wipe after an unanswered rollback"] = new([$"500 {Broken}"], ["90", $"500 {Broken}"], "900 no-key", "c,c.2:break:90", []),
         ["the present data was kept"] = new([$"60 {Kept}"], ["80", "90", $"50 {Broken}", $"55 {Broken}"], "70", Kept, [50]),
         ["a wipe after the present data was kept"] = new([$"60 {Kept}"], ["90", $"55 {Broken}"], "1 no-key", $"{Kept},c.2:break:60", []),
