@@ -148,11 +148,11 @@ $tiers.Soak.Remove('interruptions')
 $tiers.Soak.interruptions1 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[0..3] } }
 $tiers.Soak.interruptions2 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[4..7] } }
 
-# The rescue test is one method, so each of four jobs runs it with a share of its rows.
+# The rescue test is one method, so each of four jobs runs it with a share of its rows. The first job also runs the other tests.
 $tiers.Soak.rescue.Needs = 'lab'
 $tiers.Soak.rescue.Jobs = {
     foreach ($share in 1..4) {
-        $job = New-SoakJob rescue -JobCount 1
+        $job = $share -eq 1 ? (New-SoakJob rescue -JobCount 1) : (New-LabJob rescue '-method', '*.An_operator_who_arrives*')
         $job.Name = "rescue-$share"
         $job.Command = 'env', "ETCDHA_RESCUE_SHARE=$share/4" + $job.Command
         $job
