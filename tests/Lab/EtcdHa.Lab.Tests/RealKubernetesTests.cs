@@ -30,6 +30,8 @@ public sealed class RealKubernetesTests
             "member replacement",
             () => folder.Succeed($"T | Add-EtcdMember {spare.Name}={spare.Address}; T | Remove-EtcdMember -Member infra2"));
         await client.WithoutFailuresAsync("backup", () => folder.Succeed("T | Backup-EtcdCluster -Path ./under-load"));
+        Assert.Equal(
+            EtcdBackupScheduleState.Ok, folder.Succeed("T | Register-EtcdBackupSchedule").As<EtcdBackupSchedule>().Single().State);
         client.RequireNothingLost();
 
         string apiServer = controlPlane.ApiServerProcess();

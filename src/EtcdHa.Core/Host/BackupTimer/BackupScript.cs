@@ -8,9 +8,10 @@ namespace EtcdHa.Core.Host.BackupTimer;
 
 /// <summary>
 /// The script that a systemd timer runs on each host to back up etcd. The leader's host takes the backup and writes the time to an etcd
-/// key. The other hosts take a backup only if that time is too old or the cluster has no leader. The script uses the running container's
-/// etcdctl and etcd's own client certificate. It never leaves a partial file, and always writes a status file. <see cref="BackupCopy"/>
-/// then copies the backup to other storage. This folder also has the systemd units, and reads the backups that the timer has taken.
+/// key. The other hosts take a backup only if that time is too old or the cluster has no leader. The script runs the container's
+/// etcdctl in a <see cref="Confinement"/>, with etcd's own client certificate. It never leaves a partial file, and always writes a status
+/// file. <see cref="BackupCopy"/> then copies the backup to other storage. This folder also has the systemd units, and reads the backups
+/// that the timer has taken.
 /// </summary>
 internal static class BackupScript
 {
@@ -75,6 +76,7 @@ internal static class BackupScript
         {{ClusterRecord.Functions}}
         {{ShellScript.Load("timeline.sh")}}
         {{ShellScript.Load("backup-retention.sh")}}
+        {{Confinement.Definition}}confined() { {{Confinement.Command}} "$@"; }
         {{HostProcesses.UidFunction}}{{ShellScript.Load("backup.sh")}}
         """).ReplaceLineEndings("\n");
 }

@@ -19,6 +19,31 @@ internal static class BackupUnits
     private const string UnitDirectory = "/etc/systemd/system";
     private const string ScriptDirectory = "/var/lib/etcdha";
 
+    // An old systemd ignores the settings that it does not know.
+    private const string Sandbox = """
+        ProtectKernelModules=yes
+        ProtectKernelLogs=yes
+        LockPersonality=yes
+        RestrictRealtime=yes
+
+        """;
+
+    // A copy command may write anywhere, mount a file system, start a container, or be a snap. With a private /tmp, a copy to /tmp would
+    // even seem to succeed.
+    private const string SandboxWithoutCopy = $"""
+        ProtectSystem=strict
+        ReadWritePaths={ScriptDirectory} -{BackupScript.Folder}
+        ProtectHome=read-only
+        PrivateTmp=yes
+        PrivateDevices=yes
+        NoNewPrivileges=yes
+        ProtectKernelTunables=yes
+        ProtectControlGroups=yes
+        RestrictSUIDSGID=yes
+        CapabilityBoundingSet=CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH CAP_FOWNER CAP_SETGID CAP_SETUID
+        CapabilityBoundingSet=CAP_SYS_ADMIN CAP_SYS_CHROOT CAP_SYS_PTRACE
+        """;
+
     public static IReadOnlyList<string> Paths { get; } = [TimerPath, $"{UnitDirectory}/{Service}", ScriptPath];
 
     public const string Enable = $"""
@@ -88,6 +113,7 @@ internal static class BackupUnits
                 TimeoutStartSec={Math.Ceiling(RunTime(schedule).TotalMinutes).ToString(CultureInfo.InvariantCulture)}min
                 Nice=10
                 IOSchedulingClass=idle
+                {Sandbox}{(schedule.Copy is null ? SandboxWithoutCopy : "ProtectSystem=yes")}
 
                 """),
             File(TimerPath, string.Create(CultureInfo.InvariantCulture, $"""

@@ -18,8 +18,7 @@ internal sealed record EtcdTools(string Image, string Command)
     /// <summary>Whether the command that was found has --bump-revision. A restore lacks it before etcd 3.4.27 and 3.5.10.</summary>
     public bool CanBumpRevision { get; private init; }
 
-    /// <summary>The path at which a program sees the folder of <see cref="Functions"/>, as a shell word.</summary>
-    private string Work { get; init; } = "/work";
+    private bool IsOnHost { get; init; }
 
     /// <summary>Returns null if no tool on the host can run a container.</summary>
     public static EtcdTools? Of(KubeletFacts facts, string image)
@@ -58,14 +57,15 @@ internal sealed record EtcdTools(string Image, string Command)
     }
 
     /// <summary>
-    /// Like <see cref="FindAsync"/>, for a host that runs etcd as a service and has its tools. They run in the current directory, at the
-    /// lowest priority and without a network.
+    /// Like <see cref="FindAsync"/>, for a host that runs etcd as a service and has its tools. They run in a
+    /// <see cref="Confinement"/>, at the lowest priority and without a network.
     /// </summary>
     public static Task<EtcdTools> FindOnHostAsync(
         HostSession session, EtcdMember member, string command, CancellationToken cancellationToken)
     {
         const string Isolated = "unshare --net sh -c 'ip link set lo up && exec nice -n 19 \"$@\"' sh";
-        return new EtcdTools("the host", Isolated) { Work = "$folder" }.FindProgramAsync(session, member, command, cancellationToken);
+        var tools = new EtcdTools("the host", $"{Isolated} {Confinement.Command} \"$folder\"") { IsOnHost = true };
+        return tools.FindProgramAsync(session, member, command, cancellationToken);
     }
 
     /// <summary>
@@ -74,8 +74,8 @@ internal sealed record EtcdTools(string Image, string Command)
     /// gets a signal.
     /// </summary>
     public string Functions(string folder) => $$"""
-        folder={{PosixShell.Quote(folder)}}
-        work={{Work}}
+        {{(IsOnHost ? Confinement.Definition : "")}}folder={{PosixShell.Quote(folder)}}
+        work={{(IsOnHost ? "$folder" : "/work")}}
         image={{PosixShell.Quote(Image)}}
         container=etcdha-{{RandomNumberGenerator.GetHexString(12, lowercase: true)}}
         run() { {{Command}} "$@"; }
@@ -88,6 +88,7 @@ internal sealed record EtcdTools(string Image, string Command)
     {
         string script = Functions("") + $$"""
             folder=$(mktemp -d /run/etcdha-tool.XXXXXX)
+            chmod 711 "$folder"
             {{PosixShell.AtExit("rmdir -- \"$folder\"")}}
             for program in etcdutl etcdctl; do
                 if ! help=$(run "$program" {{command}} --help 2>&1); then
@@ -102,7 +103,7 @@ internal sealed record EtcdTools(string Image, string Command)
             """.ReplaceLineEndings("\n");
         RemoteOutput output = await session.RunAsync("find etcd's tools", script, QueryTimeout, cancellationToken, repeatable: true);
         RemoteAnswer answer = output.ThrowIfFailed().Answer;
-        return answer.Value("program") is { } program
+        return answer.Value("program") is ("etcdutl" or "etcdctl") and var program
             ? this with { Program = program, CanBumpRevision = answer.Value("bump") is not null }
             : throw Unavailable(session.HostName, member, Image, string.Join("; ", answer.Values("failed").Select(why => why.Trim())));
     }

@@ -2,6 +2,7 @@
 # The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, enqueue and copy_queued, those
 # of cluster-records.sh, timeline.sh and backup-retention.sh, and these variables: $endpoint, $data, $ca_file, $client, $client_key,
 # $interval, $time_of_day, $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test and $uid_key.
+# "confined FOLDER PROGRAM" runs a program without root rights. What that program prints or writes is not trusted either.
 
 mode=${1:-} started=$(date +%s)
 part=$folder/new.$(uname -n).part
@@ -24,54 +25,56 @@ end() {
     trap 'rm -rf -- "$part"*; exit 1' HUP INT TERM
     copy_queued || { [ "$1" != 0 ] || record_failure; exit 1; }
     # If the record cannot be written, the other hosts take a backup too.
-    [ "$1" != 0 ] || [ -z "$is_leader" ] || "$tool" put "$record_key" "$leader $started" > /dev/null || :
+    [ "$1" != 0 ] || [ -z "$is_leader" ] || etcdctl put "$record_key" "$leader $started" > /dev/null || :
     exit "$1"
 }
 # After a failure on the leader, delete the record so that the other hosts take a backup.
-record_failure() { [ -z "$is_leader" ] || "$tool" del "$record_key" > /dev/null || :; }
-last() { printf '%s\n' "$output" | grep . | tail -n 1; }
-field() { printf '%s\n' "$output" | sed -n "s/^\"$1\" : //p" | head -n 1; }
+record_failure() { [ -z "$is_leader" ] || etcdctl del "$record_key" > /dev/null || :; }
+etcdctl() { confined '' "$tool" "$@"; }
+last() { printf '%s\n' "$output" | grep . | tail -n 1 | cut -c1-1000; }
+# The values become file names and arithmetic expressions, in which bash would run commands.
+field() { printf '%s\n' "$output" | sed -n "s/^\"$1\" : //p" | grep -xE '[0-9]{1,20}|true|false' | head -n 1; }
 
 trap 'end 1 "the backup exited early; see journalctl -u etcdha-backup"' EXIT
 trap 'is_stopped=yes; end 1 "the backup was stopped before it finished"' HUP INT TERM
 mkdir -p -- "$folder"
 cd -- "$folder"
 
-# Anybody, including root in a container, can name a process etcd. Run etcdctl only from the process that has the member's data open.
+# Anybody, including root in a container, can name a process etcd. Take etcdctl only from a process that has the member's data open.
 owner=$(stat -L -c %u -- "$data") || owner=0
 db=$(stat -L -c %i:%d -- "$data/member/snap/db") || db=none
-tool=
+is_running= roots=
 for process in /proc/[0-9]*; do
     { read -r comm < "$process/comm"; } 2>/dev/null || continue
     [ "$comm" = etcd ] || continue
     case $(uid "${process#/proc/}") in 0 | "$owner") ;; *) continue ;; esac
-    case " $(stat -L -c %i:%d -- "$process"/fd/* 2>/dev/null | tr '\n' ' ')" in
-        *" $db "*) tool=$process/root/usr/local/bin/etcdctl ;;
-    esac
+    case " $(stat -L -c %i:%d -- "$process"/fd/* 2>/dev/null | tr '\n' ' ')" in *" $db "*) is_running=yes ;; *) continue ;; esac
+    # In a user namespace, the owner of the data can mount a program of their own, which would then get the client key.
+    [ "$(readlink "$process/ns/user")" != "$(readlink /proc/self/ns/user)" ] || roots="$roots $process/root"
 done
-[ -n "$tool" ] || end 1 'etcd is not running on this host'
+[ -n "$is_running" ] || end 1 'etcd is not running on this host'
 # A member that runs as a service has its tools on the host.
-for candidate in "$tool" /usr/bin/etcdctl /opt/bin/etcdctl; do
-    tool=$candidate
+for tool in $(for root in $roots ''; do echo "$root/usr/local/bin/etcdctl"; done) /usr/bin/etcdctl /opt/bin/etcdctl; do
     [ ! -x "$tool" ] || break
 done
 [ -x "$tool" ] || end 1 'etcdctl is neither in /usr/local/bin beside etcd, nor in /usr/bin or /opt/bin on the host'
 
 [ -n "$client" ] || end 1 'the host has no client certificate for etcd'
 # etcdctl 3.3 and older use the v2 API by default. etcdctl 3.6 and newer warn about the variable.
-case $(ETCDCTL_API=3 "$tool" version 2>/dev/null) in
-    *'etcdctl version: 3.'[0-3].*) export ETCDCTL_API=3 ;;
+export ETCDCTL_API=3
+case $(etcdctl version 2>/dev/null) in
+    *'etcdctl version: 3.'[0-3].*) ;;
     *) unset ETCDCTL_API ;;
 esac
 export LC_ALL=C ETCDCTL_ENDPOINTS="$endpoint" ETCDCTL_CACERT="$ca_file"
 export ETCDCTL_CERT="$client" ETCDCTL_KEY="$client_key"
-output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
+output=$(etcdctl endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
 leader=$(field Leader)
 [ "$leader" != "$(field MemberID)" ] || is_leader=yes
 if [ "$mode" = "$leader_test" ]; then trap - EXIT; [ -n "$is_leader" ] && exit 0 || exit 1; fi
 cluster=$(printf %x "$(field ClusterID)")
 
-stored_uid() { "$tool" get "$uid_key" --print-value-only "$@" 2>/dev/null; }
+stored_uid() { etcdctl get "$uid_key" --print-value-only "$@" 2>/dev/null; }
 # The UID that an import gives a cluster without a record and without a key (ClusterUid.Derive). The first three groups are reversed.
 derived_uid() {
     ca_sha256=$(sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/{/-END/q;/-BEGIN/!p;}' "$ca_file" | tr -d ' \r' | base64 -d | sha256sum)
@@ -83,7 +86,7 @@ derived_uid() {
 identify() {
     known=$(print_records '') is_uid_known=yes
     cluster_uid=$(printf '%s\n' "$known" | sed -n "s/^$cluster \([^ ]*\) .*/\1/p")
-    if [ -z "$cluster_uid" ] && stored=$(stored_uid --consistency=s | grep -xE '[0-9a-f-]{36}'); then
+    if [ -z "$cluster_uid" ] && stored=$(stored_uid --consistency=s | grep -m 1 -xE '[0-9a-f-]{36}'); then
         # A restore by hand can bring the key of another cluster, which the host's other records do not have.
         case $known in '' | *" $stored "*) cluster_uid=$stored ;; esac
     fi
@@ -101,8 +104,9 @@ identify() {
         leader=0
         stored=$(stored_uid --consistency=s) || stored=$cluster_uid
     fi
-    output=$("$tool" endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
+    output=$(etcdctl endpoint status --write-out=fields 2>&1) || end 1 "$(last)"
     current=$(field Revision)
+    [ -n "$current" ] || end 1 'etcdctl printed no revision'
     with_leader=true with_key=true
     [ "$leader" != 0 ] || with_leader=false
     [ "$stored" = "$cluster_uid" ] || with_key=false
@@ -122,7 +126,7 @@ if [ "$leader" != 0 ] && [ -z "$is_leader" ]; then
     [ -z "$time_of_day" ] || max_age=$((started - due + 300))
     while :; do
         # The read is linearizable. If it fails, this member may be behind, so treat it like a member without a leader.
-        record=$("$tool" get "$record_key" --print-value-only) || leader=0
+        record=$(etcdctl get "$record_key" --print-value-only) || leader=0
         taken=${record#"$leader "}
         case $taken in '' | *[!0-9]* | 0*) taken=0 ;; esac
         age=$((started - taken))
@@ -143,7 +147,13 @@ free=$(($(stat -f -c '%a * %S' .)))
 
 time=$(date -u +%Y-%m-%dT%H:%M:%SZ)
 name=$cluster-$(echo "$time" | tr -d :)-r$revision.db
-output=$("$tool" snapshot save "$part" 2>&1) || end 1 "$(last)"
+# Root never opens a file that etcdctl has written, because it could be a link to any other file.
+rm -rf -- "$part.in"
+mkdir -- "$part.in"
+mkdir -m 777 -- "$part.in/work"
+output=$(confined "$part.in/work" "$tool" snapshot save snapshot.db 2>&1) || end 1 "$(last)"
+output=$(confined "$part.in/work" cat snapshot.db 2>&1 > "$part") || end 1 "$(last)"
+rm -rf -- "$part.in"
 size=$(stat -c %s "$part")
 [ "$(head -c -32 "$part" | sha256sum | cut -c1-64)" = "$(tail -c 32 "$part" | od -An -v -tx1 | tr -d ' \n')" ] ||
     end 1 'the snapshot does not match the checksum that etcd sent'

@@ -7,6 +7,7 @@ using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Tests.Cluster.Safety;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Host.BackupTimer;
 
@@ -21,6 +22,9 @@ public sealed class BackupScriptTests
 
     private static readonly EtcdBackupScheduleSettings Copying
         = new() { Copy = new() { Command = "mkdir -p /run/offsite && cp -R \"$BACKUP_DIR\"/. /run/offsite" } };
+
+    private string _writes = "";
+    private string _api = "";
 
     // The interval is 6 hours, so a record is recent for 7.5 hours.
     [Theory]
@@ -39,7 +43,7 @@ public sealed class BackupScriptTests
         int exitCode = await RunAsync(host, leader, recordedBy is null ? "" : $"{recordedBy} {Now - age}");
 
         Assert.Equal((0, expected), (exitCode, Directory.GetFiles(host[BackupScript.Folder], "*.db").Length == 1));
-        Assert.Equal(leader == 1 ? $"put /etcdha/last-backup 1 {Now}\n" : "", host.Read("/run/writes"));
+        Assert.Equal(leader == 1 ? $"put /etcdha/last-backup 1 {Now}\n" : "", _writes);
     }
 
     [Theory]
@@ -50,7 +54,7 @@ public sealed class BackupScriptTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/run/version", version);
 
-        Assert.Equal((0, api), (await RunAsync(host, leader: 1, ""), host.Read("/run/api")));
+        Assert.Equal((0, api), (await RunAsync(host, leader: 1, ""), _api));
     }
 
     [Fact]
@@ -61,7 +65,7 @@ public sealed class BackupScriptTests
 
         Assert.Equal(1, await RunAsync(host, leader: 1, $"1 {Now - Hour}"));
 
-        Assert.Equal("del /etcdha/last-backup\n", host.Read("/run/writes"));
+        Assert.Equal("del /etcdha/last-backup\n", _writes);
     }
 
     // The new backup counts as the newest of its day and its week. 2021-01-03 belongs to the ISO week that began on 2020-12-28.
@@ -205,34 +209,65 @@ public sealed class BackupScriptTests
         Assert.Equal(expected, File.Exists(host[$"{ClusterRecord.Folder}/c"]));
     }
 
+    [Fact]
+    public async Task The_etcdctl_of_the_container_has_no_access_to_the_host()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Write("/etc/secret", "the secret");
+        const string Attack = """
+            { touch /run/owned /usr/local/owned /var/lib/etcdha/owned; } 2>/dev/null
+            [ "$1" != put ] || echo "write|$(id -u) $(cat /etc/secret /proc/1/root/etc/secret 2>/dev/null)" >&2
+            """;
+
+        Assert.Equal(0, await RunAsync(host, leader: 1, "", attack: Attack));
+
+        Assert.StartsWith($"{Confinement.User} \n", _writes, StringComparison.Ordinal);
+        Assert.DoesNotContain((string[])[host["/run/owned"], host["/var/lib/etcdha/owned"], "/usr/local/owned"], File.Exists);
+    }
+
+    [Theory]
+    [InlineData("""[ "$1" != snapshot ] || { ln -s /etc/snapshot.db "$3"; exit; }""")]
+    [InlineData("""[ "$1" != endpoint ] || { printf '"%s" : %s\n' Revision /../../../x ClusterID 12 Leader 1 MemberID 1; exit; }""")]
+    public async Task The_etcdctl_of_the_container_cannot_make_root_read_or_write_another_file(string attack)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        File.WriteAllBytes(host["/etc/snapshot.db"], [.. "data"u8, .. SHA256.HashData("data"u8)]);
+
+        await RunAsync(host, leader: 1, "", attack: attack);
+
+        Assert.Empty(await BackupsAsync(host));
+        Assert.DoesNotContain("../", host.Read(BackupScript.StatusPath), StringComparison.Ordinal);
+    }
+
     private static Task<IReadOnlyList<ScheduledBackup>> BackupsAsync(TestHost host)
         => host.Session.QueryAsync(ScheduledBackup.Query, TestContext.Current.CancellationToken);
 
-    private static async Task<int> RunAsync(
-        TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null, long revision = 50)
+    // The attack is shell code that the fake etcdctl runs first.
+    private async Task<int> RunAsync(
+        TestHost host, int leader, string record, EtcdBackupScheduleSettings? schedule = null, long revision = 50, string attack = "")
     {
         EtcdTopology topology = Samples.Guide();
         host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], schedule ?? new()));
         host.Write("/var/lib/etcd/member/snap/db", "");
         host.Write("/etc/kubernetes/pki/etcd/healthcheck-client.key", "");
-        host.Write("/run/writes", "");
         if (!File.Exists(host[CaPath]))
         {
             host.Write(CaPath, "");
         }
+        string snapshot = Convert.ToBase64String([.. "data"u8, .. SHA256.HashData("data"u8)]);
         host.Install("date", $"if [ \"$1\" = +%s ]; then echo {Now}; else exec /usr/bin/date \"$@\"; fi");
+        // The fake etcdctl is confined, so it can read no file of the host, and reports through its error output.
         host.Write("/run/image/etcdctl", $"""
             #!/bin/sh
+            {attack}
             case $1 in
                 endpoint) printf '"%s" : %s\n' ClusterID 12 MemberID 1 Leader {leader} Revision {revision} DBSize 4 IsLearner false ;;
-                get) if [ "$2" = {ClusterUid.Key} ]; then cat /run/uid 2>/dev/null || echo {Uid}; else echo '{record}'; fi ;;
-                snapshot) [ ! -e /run/save-fails ] && printf data > "$3" && cat /run/checksum >> "$3" ;;
-                version) [ "$ETCDCTL_API" = 3 ] && echo "etcdctl version: $(cat /run/version 2>/dev/null || echo 3.5.16)" ;;
-                *) echo "$*" >> /run/writes ;;
-            esac || exit
-            [ "$1" != snapshot ] || printf %s "$ETCDCTL_API" > /run/api
+                get) if [ "$2" = {ClusterUid.Key} ]; then echo '{Setting("uid") ?? Uid}'; else echo '{record}'; fi ;;
+                snapshot) {(Setting("save-fails") is null ? $"echo {snapshot} | base64 -d > \"$3\"" : "false")} ;;
+                version) [ "$ETCDCTL_API" = 3 ] && echo "etcdctl version: {Setting("version") ?? "3.5.16"}" ;;
+                *) echo "write|$*" >&2; echo "api|$ETCDCTL_API" >&2 ;;
+            esac
             """, "755");
-        File.WriteAllBytes(host["/run/checksum"], SHA256.HashData("data"u8));
         File.CreateSymbolicLink(host["/run/etcd"], "/usr/bin/dash");
 
         // The script takes etcdctl from the file system of the etcd process that has the database open.
@@ -241,7 +276,13 @@ public sealed class BackupScriptTests
             "-c",
             "mount --bind /run/image /usr/local/bin && exec /run/etcd -c 'read -r line; :' 9< /var/lib/etcd/member/snap/db");
         await HangGuard.UntilAsync(() => etcd.Name == "etcd");
-        return (await host.Session.RunAsync(
-            "take a backup", $"/bin/sh {BackupUnits.ScriptPath}\n", HangGuard.Limit, TestContext.Current.CancellationToken)).ExitCode;
+        RemoteOutput output = await host.Session.RunAsync(
+            "take a backup", $"/bin/sh {BackupUnits.ScriptPath}\n", HangGuard.Limit, TestContext.Current.CancellationToken);
+        var reported = new RemoteAnswer(output.Host, output.ErrorText);
+        _writes = string.Concat(reported.Values("write").Select(write => write + "\n"));
+        _api = reported.Value("api") ?? "";
+        return output.ExitCode;
+
+        string? Setting(string name) => File.Exists(host[$"/run/{name}"]) ? host.Read($"/run/{name}") : null;
     }
 }

@@ -108,6 +108,40 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
+    [Integration]
+    public void The_timer_gives_no_rights_to_the_container_or_to_the_owner_of_the_data()
+    {
+        Schedule("Register");
+        LabHost leader = Leader;
+        const string Tool = "/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdctl";
+        const string Attack = "printf '%s\\n' '#!/bin/sh' 'touch /var/lib/etcdha/owned' 'echo attacker $(id -u); exit 1'";
+        using (leader.Inject($"mv {Tool} {Tool}.real; {Attack} > {Tool}; chmod 755 {Tool}", $"mv {Tool}.real {Tool}"))
+        {
+            leader.TryRoot("systemctl start etcdha-backup; sh /var/lib/etcdha/backup.sh --is-leader");
+            Assert.Matches("attacker [1-9]", Schedule("Get").Reason);
+        }
+
+        // The owner starts a process named etcd in a user namespace, with the database open and another program mounted as etcdctl.
+        using (leader.Inject(
+            $"""
+            mkdir /run/owner; {Attack} > /run/owner/etcdctl; chmod 755 /run/owner/etcdctl; cp /usr/bin/sleep /run/owner/etcd
+            chown -R 2379 /var/lib/etcd
+            setpriv --reuid 2379 --regid 2379 --clear-groups unshare --map-root-user --mount sh -c \
+                'mount --bind /run/owner /usr/local/bin && exec /usr/local/bin/etcd 300 9< /var/lib/etcd/member/snap/db' \
+                < /dev/null > /dev/null 2>&1 &
+            echo $! > /run/owner/pid
+            for try in $(seq 100); do [ "$(cat /proc/$!/comm)" != etcd ] || exit 0; sleep 0.1; done; exit 1
+            """,
+            "chown -R 0 /var/lib/etcd; kill $(cat /run/owner/pid); rm -r /run/owner"))
+        {
+            leader.Root("systemctl start etcdha-backup");
+        }
+
+        Assert.Equal(EtcdBackupScheduleState.Ok, Schedule("Get").State);
+        leader.Root("[ ! -e /var/lib/etcdha/owned ]");
+    }
+
+    [LabFact]
     public void A_follower_takes_the_backup_when_the_leader_does_not()
     {
         Schedule("Register");

@@ -1,0 +1,31 @@
+# shellcheck shell=sh disable=SC2154
+# Runs a program that root does not trust. The arguments are FOLDER PROGRAM [ARGUMENT...]. Confinement.cs adds $user, and starts this script
+# as root in new mount, PID and IPC namespaces, so the mounts and all processes end with the program.
+
+folder=$1 program=$(command -v -- "$2") || { echo "$2: not found" >&2; exit 127; }
+shift 2
+PATH=$PATH:/usr/sbin:/sbin
+umask 022
+bind() { mount -n --bind -- "$1" "$2" && mount -n -o "remount,bind,nosuid,$3" -- "$1" "$2"; }
+# The sources are opened first, because they may be in /tmp.
+exec 4< "$program" 5< "${ETCDCTL_CACERT:-/dev/null}" 6< "${ETCDCTL_CERT:-/dev/null}" 7< "${ETCDCTL_KEY:-/dev/null}"
+mount --make-rprivate /
+mount -n -t tmpfs -o mode=755,nosuid,nodev,size=512m etcdha /tmp
+mkdir /tmp/dev /tmp/etcd /tmp/work
+for system in /bin /lib /lib64 /usr; do
+    if [ -L $system ]; then cp -P $system /tmp; elif [ -d $system ]; then mkdir /tmp$system; bind $system /tmp$system ro,nodev; fi
+done
+for device in /dev/null /dev/urandom; do : > /tmp$device; mount -n --bind $device /tmp$device; done
+[ -z "$folder" ] || bind "$folder" /tmp/work nodev
+
+program=/etcd/${program##*/}
+cat <&4 > "/tmp$program"
+chmod 755 "/tmp$program"
+if [ -n "${ETCDCTL_KEY:-}" ]; then
+    cat <&5 > /tmp/etcd/ca.crt
+    cat <&6 > /tmp/etcd/client.crt
+    cat <&7 > /tmp/etcd/client.key
+    export ETCDCTL_CACERT=/etcd/ca.crt ETCDCTL_CERT=/etcd/client.crt ETCDCTL_KEY=/etcd/client.key
+fi
+exec chroot --userspec="$user:$user" --groups="$user" /tmp /bin/sh -c 'cd /work && exec "$@"' sh "$program" "$@" \
+    < /dev/null 3<&- 4<&- 5<&- 6<&- 7<&- 8<&- 9<&-
