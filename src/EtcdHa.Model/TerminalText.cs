@@ -4,11 +4,17 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa;
 
-/// <summary>Prepares text for the operator's terminal.</summary>
+/// <summary>Prepares text for the operator's terminal. Text from a host is shown with <see cref="Line"/> or <see cref="SetOff"/>.</summary>
 internal static partial class TerminalText
 {
     /// <summary>Continues a command on the next line, so that the operator can copy and run a wrapped command.</summary>
     public const string Backtick = " `";
+
+    /// <summary>The longest name, URL or other single value from a host, in characters.</summary>
+    public const int MaxValue = 300;
+
+    /// <summary>The longest part of a message, in characters. It can have several values, or a command.</summary>
+    public const int MaxSentence = 2000;
 
     // PowerShell wraps a line that reaches the last column of a window of 100 columns.
     private const int Width = 99;
@@ -27,6 +33,21 @@ internal static partial class TerminalText
 
         bool StartsCrLf(int index) => text.AsSpan(index).StartsWith("\r\n");
     }
+
+    /// <summary>Returns a value from a host as one line of at most <see cref="MaxValue"/> characters.</summary>
+    public static string Line(string text) => Line(text, MaxValue).Trim();
+
+    /// <summary>Returns a text as one line, and cuts its end. Padding is removed, because it could push a text to the next line.</summary>
+    public static string Line(string text, int maxLength) => Sanitize(BreakOrPadding().Replace(Cut(text, maxLength), " "));
+
+    /// <summary>Marks each line of a log or a diff, so that no line can pass for EtcdHa's own.</summary>
+    public static string SetOff(string text)
+        => string.Join('\n', text.TrimEnd('\n').Split('\n').Select(line => "  | " + Sanitize(Cut(line.TrimEnd('\r'), MaxSentence))));
+
+    public static string Cut(string text, int maxLength) => text.Length <= maxLength ? text : text[..maxLength] + "…";
+
+    /// <summary>Returns a text without control characters as a PowerShell string literal.</summary>
+    public static string SingleQuoted(string text) => $"'{SingleQuote().Replace(text, "$0$0")}'";
 
     /// <summary>Breaks a line at spaces, and keeps its indentation. An indented cmdlet is continued with backticks.</summary>
     public static IEnumerable<string> Wrap(string line)
@@ -96,7 +117,15 @@ internal static partial class TerminalText
     // EtcdHa's scripts use 0x1E and 0x1F as field separators. U+FEFF is the byte order mark.
     private static bool IsTerminalControl(char c)
         => c is not ('\n' or '\t' or '\x1e' or '\x1f' or '\uFEFF')
-            && char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format;
+            && char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format
+                or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+
+    [GeneratedRegex(@"[\s\x1e\x1f]{3,}|\r\n|[^\S ]|[\x1e\x1f]")]
+    private static partial Regex BreakOrPadding();
+
+    // PowerShell also treats typographic quotation marks as quotes (language specification, 2.3.5.2).
+    [GeneratedRegex(@"['\u2018-\u201B]")]
+    private static partial Regex SingleQuote();
 
     [GeneratedRegex(@"^ *(([!-]|\d+\.) +)?")]
     private static partial Regex ListPrefix();

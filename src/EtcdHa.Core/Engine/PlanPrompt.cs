@@ -99,7 +99,7 @@ internal sealed record PlanPrompt(string Full, string Brief, bool IsRoutine)
         yield return Numbered(index, phase.ToString());
         foreach (var targets in phase.Pending.GroupBy(change => change.Action, change => change.Target))
         {
-            yield return $"{Indent}{string.Join(", ", targets)}: {targets.Key}";
+            yield return $"{Indent}{string.Join(", ", targets)}: {TerminalText.Line(targets.Key, TerminalText.MaxSentence)}";
         }
 
         if (phase.IsPointOfNoReturn)

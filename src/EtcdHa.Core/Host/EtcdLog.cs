@@ -73,7 +73,8 @@ internal static partial class EtcdLog
         }
 
         Match named = NamedFlag().Match(error);
-        return (named.Success ? $"--{named.Groups["flag"].Value}={named.Groups["value"].Value}" : "", RemoteText.Clean(error).TrimEnd('.'));
+        string flag = named.Success ? $"--{named.Groups["flag"].Value}={named.Groups["value"].Value}" : "";
+        return (flag, TerminalText.Line(error).TrimEnd('.'));
     }
 
     /// <summary>Returns the port that was in use, according to messages from <see cref="LastErrors"/>; null if there is none.</summary>

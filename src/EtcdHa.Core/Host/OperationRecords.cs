@@ -21,8 +21,10 @@ internal sealed partial record UpgradeRecord(string Version, string? KubernetesV
 /// <param name="Owner">The user and the workstation that have the staging folder.</param>
 internal sealed record RotationRecord(string StagingPath, string Owner) : OperationRecord(OperationKind.CaRotation)
 {
+    protected override bool IsValid => StagingPath is not null && Owner is not null;
+
     public override string ToString()
-        => TerminalText.Sanitize($"Update-EtcdCertificateAuthority, with the staging folder {StagingPath} of {Owner}");
+        => $"Update-EtcdCertificateAuthority, with the staging folder {TerminalText.Line(StagingPath)} of {TerminalText.Line(Owner)}";
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<MemberAction>))]

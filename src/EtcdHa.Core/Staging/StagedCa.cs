@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Staging;
@@ -233,9 +234,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             return;
         }
 
-        string quote = path.Contains(' ', StringComparison.Ordinal) ? "\"" : "";
-        string input = $"{quote}{path}{quote}";
-        string output = $"{quote}{path}.pem{quote}";
+        string input = CommandText.Quote(path);
+        string output = CommandText.Quote(path + ".pem");
         (string form, string command) = type switch
         {
             X509ContentType.Cert => ("a certificate in DER", $"openssl x509 -inform DER -in {input} -out {output}"),

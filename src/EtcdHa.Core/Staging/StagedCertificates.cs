@@ -264,7 +264,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         ];
         if (wrong.Length > 0)
         {
-            string list = string.Concat(wrong.Select(w => "\n  " + w));
+            var list = new TextBlock(string.Concat(wrong.Select(w => "\n  " + w)));
             throw new EtcdCertificateException(EtcdError.CertificateSetInvalid, member, folder.CertificatesFolder(member), list);
         }
     }

@@ -51,7 +51,8 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
         string import = CommandText.For(topology, "New-EtcdKubeadmConfig", $"-StagingPath {CommandText.Quote(stagingPath)} -ImportEdits");
 
         // A topology in a variable would generate the files without the edits again.
-        throw new EtcdStagingException(EtcdError.StagedFileEdited, string.Join('\n', diffs), $"$topology = ({import})[0].Topology")
+        throw new EtcdStagingException(
+            EtcdError.StagedFileEdited, new TextBlock(string.Join('\n', diffs)), $"$topology = ({import})[0].Topology")
         {
             Subject = first.Path,
         };

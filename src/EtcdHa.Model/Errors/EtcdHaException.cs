@@ -37,6 +37,24 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     {
         string text = Texts.GetString(key, CultureInfo.InvariantCulture)
             ?? throw new MissingManifestResourceException($"Errors.resx has no text '{key}'.");
-        return TerminalText.Sanitize(string.Format(CultureInfo.InvariantCulture, text, arguments));
+        return TerminalText.Sanitize(string.Format(new ArgumentFormatter(), text, arguments));
+    }
+
+    // Any argument can have text from a host. The format "quoted" makes it an argument of a command on the workstation.
+    private sealed class ArgumentFormatter : IFormatProvider, ICustomFormatter
+    {
+        public object? GetFormat(Type? formatType) => formatType == typeof(ICustomFormatter) ? this : null;
+
+        public string Format(string? format, object? arg, IFormatProvider? formatProvider)
+        {
+            if (arg is TextBlock block)
+            {
+                return block.Text;
+            }
+
+            string text = arg is IFormattable value ? value.ToString(format, CultureInfo.InvariantCulture) : $"{arg}";
+            string line = TerminalText.Line(text, TerminalText.MaxSentence);
+            return format == "quoted" ? TerminalText.SingleQuoted(line) : line;
+        }
     }
 }

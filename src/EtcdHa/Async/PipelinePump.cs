@@ -82,9 +82,10 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?>? tryHold,
 
     public void WriteError(ErrorRecord error) => Post(() => cmdlet.WriteError(error));
 
-    public void WriteWarning(string text) => Post(() => cmdlet.WriteWarning(TerminalText.Sanitize(text)));
+    public void WriteWarning(string text) => Post(() => cmdlet.WriteWarning(
+        string.Join('\n', TerminalText.Sanitize(text).Split('\n').Select(line => TerminalText.Cut(line, 2 * TerminalText.MaxSentence)))));
 
-    public void WriteVerbose(string text) => Post(() => cmdlet.WriteVerbose(TerminalText.Sanitize(text)));
+    public void WriteVerbose(string text) => Post(() => cmdlet.WriteVerbose(TerminalText.Line(text, TerminalText.MaxSentence)));
 
     public void WriteDebug(string text) => Post(() => cmdlet.WriteDebug(TerminalText.Sanitize(text)));
 

@@ -98,7 +98,8 @@ internal static class ErrorRecords
         ErrorRecord created = exception is EtcdHaException own
             ? new(own, own.ErrorId, Category(own), own.Subject ?? target)
             : new(exception, UnexpectedErrorId, ErrorCategory.NotSpecified, target);
-        created.ErrorDetails = Details(namesPlace ? exception.Message : $"{place}: {exception.Message}", ActionOf(exception));
+        string text = exception is EtcdHaException ? exception.Message : TerminalText.Line(exception.Message, TerminalText.MaxSentence);
+        created.ErrorDetails = Details(namesPlace ? text : $"{place}: {text}", ActionOf(exception));
         return created;
     }
 

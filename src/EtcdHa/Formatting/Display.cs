@@ -213,5 +213,6 @@ public static class Display
 
     // Two wide columns would not fit, and PowerShell would hide the second one.
     private static string TwoLines(string first, string second)
-        => string.Join("\n> ", second.Split('\n', StringSplitOptions.RemoveEmptyEntries).Prepend(first));
+        => string.Join(
+            "\n> ", second.Split('\n', StringSplitOptions.RemoveEmptyEntries).Prepend(TerminalText.Line(first, TerminalText.MaxSentence)));
 }

@@ -23,7 +23,7 @@ internal sealed class Advice(ClusterFacts facts)
             Id = id,
             Severity = severity,
             Member = member,
-            Evidence = TerminalText.Sanitize(AsEvidence(evidence)),
+            Evidence = TerminalText.Line(AsEvidence(evidence), TerminalText.MaxSentence),
             Runbook = Runbooks.For(id, facts.Topology),
             Actions = Actions(proposals),
         };

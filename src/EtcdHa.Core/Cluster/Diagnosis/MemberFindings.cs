@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -175,7 +176,9 @@ internal static class MemberFindings
 
     // The finding about the quorum knows no units, so this step is also offered without a quorum.
     private static Proposal StartUnit(EtcdTopology topology, EtcdMember member, string unit) => Proposals.Manual(
-        $"Run 'systemctl start {unit}' on the host of {member}. If etcd exits, run: {CommandText.Log(topology, member.Name)}", member);
+        $"Run 'systemctl start {PosixShell.Word(unit)}' on the host of {member}. "
+            + $"If etcd exits, run: {CommandText.Log(topology, member.Name)}",
+        member);
 
     private static Proposal FirstStep(Advice advice, InspectedHost host)
     {

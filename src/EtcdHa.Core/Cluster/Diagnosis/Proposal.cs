@@ -86,7 +86,7 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             Condition = Condition,
             Description = TerminalText.Sanitize(Text),
             Members = [.. Members.Select(m => m.Name)],
-            DataLoss = DataLoss,
+            DataLoss = TerminalText.Line(DataLoss, TerminalText.MaxSentence),
         };
         if (Cmdlet.Length == 0)
         {

@@ -4,6 +4,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -16,7 +17,7 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
     private const string CannotResume = "you cannot resume";
     private const string Unwanted = "the restore is no longer wanted";
 
-    private static readonly string StartControlPlane = Shell(
+    private static readonly string StartControlPlane = ShellSteps.Shell(
         $"for file in {StoppedControlPlane.Folder}/*.yaml; do to={EtcdTopology.DefaultManifestDirectory}/${{file##*/}}; "
             + $"[ ! -e $file ] || [ -e $to ] || mv $file $to; done; rmdir {StoppedControlPlane.Folder} 2>/dev/null || :");
 
@@ -69,8 +70,6 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
     }
 
     private static string Names(IEnumerable<InspectedHost> hosts) => Proposals.Names(hosts.Select(host => host.Member));
-
-    private static string Shell(string script) => $"sh -c {ShellSteps.Word(script)}";
 
     private bool IsRestored(InspectedHost host) => host.IsRestoredBy(_record);
 
@@ -188,8 +187,8 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
     private IEnumerable<Proposal> Abandon()
     {
         // A member without a write-ahead log stays disabled, because it could start an empty cluster.
-        IEnumerable<string> logs = Topology.Members.Select(m => ShellSteps.Word(MemberSteps.WalDirectory(Topology, m))).Distinct();
-        string putBack = Shell(
+        IEnumerable<string> logs = Topology.Members.Select(m => PosixShell.Word(MemberSteps.WalDirectory(Topology, m))).Distinct();
+        string putBack = ShellSteps.Shell(
             $"for last in {MemberSteps.MovedManifests}; do :; done; [ -e {MemberSteps.ManifestPath} ] "
                 + $"|| [ -e {MemberSteps.StoppedManifestPath} ] || [ ! -e $last ] "
                 + $"|| [ -z \"$(find {string.Join(' ', logs)} -name \"*.wal\" 2>/dev/null)\" ] || mv $last {MemberSteps.ManifestPath}");
@@ -217,8 +216,8 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
     // Returns the step that starts the API servers and deletes the working files. Each command is safe on each of the step's hosts.
     private IEnumerable<Proposal> End(string sentence, string[] first)
     {
-        string folder = ShellSteps.Word(RestoreRecord.Folder(Topology));
-        string delete = Shell($"[ ! -f {folder}/mark ] || rm -r {folder}");
+        string folder = PosixShell.Word(RestoreRecord.Folder(Topology));
+        string delete = ShellSteps.Shell($"[ ! -f {folder}/mark ] || rm -r {folder}");
         InspectedHost[] hosts =
             [.. Facts.OwnHosts.Where(h => Facts.RoleOf(h) != HostRole.Leftover && (h.Restore is not null || h.IsControlPlaneStopped))];
         if (hosts.Any(host => host.Restore is not null))

@@ -1,10 +1,10 @@
+using System.Formats.Asn1;
 using System.Globalization;
 using System.Security.Cryptography;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Transport.Shell;
 using Org.BouncyCastle.Asn1;
 using Org.BouncyCastle.Asn1.EdEC;
-using Org.BouncyCastle.Asn1.Pkcs;
 using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.Asn1.X9;
 using Org.BouncyCastle.Crypto;
@@ -25,6 +25,9 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// </remarks>
 internal static class CertificateFault
 {
+    // With RSA (two identifiers) and with ECDSA.
+    private static readonly string[] Sha1Signatures = ["1.2.840.113549.1.1.5", "1.3.14.3.2.29", "1.2.840.10045.4.1"];
+
     /// <summary>Returns the first problem of a server certificate, or null if the certificate is valid.</summary>
     /// <param name="chain">The certificate, followed by intermediate CAs in any order.</param>
     public static string? OfServer(
@@ -36,7 +39,7 @@ internal static class CertificateFault
         }
 
         string? fault = InChain(chain, trust, KeyPurposeID.id_kp_serverAuth, now, host);
-        return OfServerKey(chain[0]) ?? (fault is null ? null : "server certificate " + RemoteText.Clean(fault));
+        return OfServerKey(chain[0]) ?? (fault is null ? null : "server certificate " + TerminalText.Line(fault));
     }
 
     /// <summary>Returns the problem of the server's key, or null. The handshake uses the key even if it verifies nothing else.</summary>
@@ -55,7 +58,7 @@ internal static class CertificateFault
     /// <summary>The exceptions that BouncyCastle and .NET throw for a malformed certificate or key.</summary>
     public static bool IsMalformedInput(Exception error) => error is ArgumentException or InvalidOperationException or InvalidCastException
         or FormatException or IOException or GeneralSecurityException or SecurityUtilityException or CryptoException
-        or CryptographicException or System.Formats.Asn1.AsnContentException;
+        or CryptographicException or AsnContentException;
 
     private static string? InChain(
         IReadOnlyList<X509Certificate> chain, IReadOnlyList<X509Certificate> trust, KeyPurposeID usage, DateTimeOffset now, string? host)
@@ -167,9 +170,9 @@ internal static class CertificateFault
             }
         }
 
-        if (path[..^1].FirstOrDefault(HasBrokenHash) is { } forgeable)
+        if (path[..^1].FirstOrDefault(certificate => !HasListedSignature(certificate)) is { } forgeable)
         {
-            return $"relies on a signature with {forgeable.SigAlgName}, which can be forged";
+            return $"relies on a signature with {forgeable.SigAlgName}, which is not accepted";
         }
 
         return AnchorProblem(path) ?? PathProblem(path, now);
@@ -179,10 +182,12 @@ internal static class CertificateFault
         => certificate.GetExtendedKeyUsage() is not { Count: > 0 } usages
             || usages.Contains(usage) || usages.Contains(KeyPurposeID.AnyExtendedKeyUsage);
 
-    private static bool HasBrokenHash(X509Certificate certificate)
-        => certificate.SignatureAlgorithm.Algorithm is var algorithm
-            && (algorithm.Equals(PkcsObjectIdentifiers.MD2WithRsaEncryption) || algorithm.Equals(PkcsObjectIdentifiers.MD4WithRsaEncryption)
-                || algorithm.Equals(PkcsObjectIdentifiers.MD5WithRsaEncryption));
+    private static bool HasListedSignature(X509Certificate certificate)
+    {
+        string algorithm = SignatureAlgorithms.Read(
+            new AsnReader(certificate.SignatureAlgorithm.GetEncoded(), AsnEncodingRules.BER).ReadSequence());
+        return SignatureAlgorithms.IsAccepted(algorithm) || Sha1Signatures.Contains(algorithm);
+    }
 
     // RFC 5280 takes only the name and the key from the trusted certificate.
     private static string? AnchorProblem(X509Certificate[] path)

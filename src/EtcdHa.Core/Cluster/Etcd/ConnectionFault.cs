@@ -58,7 +58,7 @@ internal static class ConnectionFault
             TlsFailure.ClosedAfterCertificate => "server closed the connection; it may have refused the client certificate",
             TlsFailure.OtherAlert => $"server aborted the TLS handshake{alert}",
             TlsFailure.Closed => "server closed the connection during the TLS handshake",
-            _ => "TLS handshake failed: " + RemoteText.Clean(error!.GetBaseException().Message.ReplaceLineEndings(" ").TrimEnd('.')),
+            _ => "TLS handshake failed: " + TerminalText.Line(error!.GetBaseException().Message.TrimEnd('.')),
         };
         return new EtcdConnectionException(message, error) { Tls = failure };
     }

@@ -160,7 +160,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         MemberListResponse answer = await connection.Cluster.MemberListAsync(
             new MemberListRequest { Linearizable = false }, cancellationToken: cancellation);
         return [.. answer.Members.Select(member => new EtcdClusterMember(
-            EtcdIds.Hex(member.ID), RemoteText.Clean(member.Name), [.. member.PeerURLs], [.. member.ClientURLs], member.IsLearner))];
+            EtcdIds.Hex(member.ID), TerminalText.Line(member.Name), [.. member.PeerURLs.Select(TerminalText.Line)],
+            [.. member.ClientURLs.Select(TerminalText.Line)], member.IsLearner))];
     }
 
     private async Task<T> CallAsync<T>(
@@ -322,9 +323,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private static bool IsElection(RpcException error) => error.StatusCode == StatusCode.Unavailable
         && error.Status.Detail is "etcdserver: leader changed" or NoLeader;
 
-    private static string Text(RpcException error) => RemoteText.Clean(
-        (IsTransport(error) ? "connection lost: " + error.Status.DebugException!.GetBaseException().Message : error.Status.Detail)
-        .ReplaceLineEndings(" "));
+    private static string Text(RpcException error) => TerminalText.Line(
+        IsTransport(error) ? "connection lost: " + error.Status.DebugException!.GetBaseException().Message : error.Status.Detail);
 
     private readonly record struct StatusOutcome(StatusResponse? Status, string Refusal = "");
 

@@ -29,7 +29,7 @@ internal static class EtcdStatus
 
         return WithNewerFields(row, status) with
         {
-            Version = RemoteText.Clean(status.Version),
+            Version = TerminalText.Line(status.Version),
             MemberId = status.Header is { } header ? EtcdIds.Hex(header.MemberId) : null,
             ClusterId = status.Header is { } same ? EtcdIds.Hex(same.ClusterId) : null,
             IsLeader = status.Leader != 0 && status.Leader == status.Header?.MemberId,
@@ -54,7 +54,7 @@ internal static class EtcdStatus
         {
             if (tag == WireFormat.MakeTag(StorageVersionField, WireFormat.WireType.LengthDelimited))
             {
-                row = row with { StorageVersion = input.ReadString() is { Length: > 0 } version ? RemoteText.Clean(version) : null };
+                row = row with { StorageVersion = input.ReadString() is { Length: > 0 } version ? TerminalText.Line(version) : null };
             }
             else if (tag == WireFormat.MakeTag(DbSizeQuotaField, WireFormat.WireType.Varint))
             {
@@ -87,7 +87,7 @@ internal static class EtcdStatus
             }
             else if (tag == WireFormat.MakeTag(TargetVersionField, WireFormat.WireType.LengthDelimited))
             {
-                version = RemoteText.Clean(input.ReadString());
+                version = TerminalText.Line(input.ReadString());
             }
             else
             {

@@ -56,7 +56,7 @@ internal static class IdentityRule
         => view is { Quorum.IsMemberListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));
 
-    private static string Shown(string? value) => value is null ? "(none)" : TerminalText.Sanitize(value);
+    private static string Shown(string? value) => value is null ? "(none)" : TerminalText.Line(value);
 
     private static HashSet<string> Set(string? urls) => [.. (urls ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)];
 }

@@ -1,6 +1,8 @@
+using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using static EtcdHa.Core.Cluster.Safety.ShellSteps;
+using static EtcdHa.Core.Transport.Shell.PosixShell;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
@@ -80,7 +82,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         }
 
         string directory = facts.Topology.DataDirectory;
-        string config = directory == EtcdTopology.DefaultDataDirectory ? "" : $" --config <file with etcd.local.dataDir {directory}>";
+        string config = directory == EtcdTopology.DefaultDataDirectory ? "" : $" --config <file with etcd.local.dataDir {Word(directory)}>";
         return Step(
             $"On {Names(members)}, create the manifest again. If the node was set up with a kubeadm configuration file, pass that file "
                 + "with --config. The member keeps its data:",
@@ -93,21 +95,24 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         EtcdTopology topology = facts.Topology;
         string target = address == member.Address ? "<new address>" : address;
         string pki = Word(UnixPath.Join(topology.CertificatesDirectory, "etcd"));
-        string id = facts.HostOf(member)?.MemberId ?? "<member ID>";
-        string etcdctl = Etcdctl(topology, "/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdctl");
+        EtcdMember moved = member.At(target);
+
+        // The host has no etcdctl, and root must not run the container's. etcd's JSON API takes the ID as a decimal number.
+        string id = facts.HostOf(member)?.Etcd.DataIds?.MemberId.ToString(CultureInfo.InvariantCulture) ?? "<decimal member ID>";
+        string url = $"{moved.ListenClientUrl(topology)}/{(IsEtcdBefore(topology, new(3, 4)) ? "v3beta" : "v3")}/cluster/member/update";
+        string update = $$"""{"ID":"{{id}}","peerURLs":["{{moved.PeerUrl(topology)}}"]}""";
         return Steps(
             Step(
                 $"On {member}, put the new address in etcd's certificates and manifest. kubeadm needs the CA key, and uses the address "
                     + "of the default route:",
-                $"sh -c 'cd {pki} && for file in server.crt server.key peer.crt peer.key; do mv -n $file $file.old; done'",
+                Shell($"cd {pki} && for file in server.crt server.key peer.crt peer.key; do mv -n $file $file.old; done"),
                 $"kubeadm init phase certs etcd-server --cert-dir {Word(topology.CertificatesDirectory)}",
                 $"kubeadm init phase certs etcd-peer --cert-dir {Word(topology.CertificatesDirectory)}",
-                $"sh -c 'sed \"s/\\b{member.Address}\\b/{target}/g\" {MemberSteps.ManifestPath} > /etc/kubernetes/etcd.new'",
+                Shell($"sed \"s/\\b{member.Address}\\b/{target}/g\" {MemberSteps.ManifestPath} > /etc/kubernetes/etcd.new"),
                 $"mv /etc/kubernetes/etcd.new {MemberSteps.ManifestPath}", "systemctl restart kubelet"),
             Step(
                 "When etcd runs, update its member list:",
-                $"sh -c '{etcdctl} {ClientOptions(topology, member.At(target))} "
-                    + $"member update {id} --peer-urls {member.At(target).PeerUrl(topology)}'"),
+                $"curl -gfsS --noproxy '*' {TlsOptions(topology, member)} -d {Word(update)} {Word(url)}"),
             "The API server's manifest and certificate, and the kubeconfig files, need the new address too. "
                 + "Then import the cluster again.");
     }

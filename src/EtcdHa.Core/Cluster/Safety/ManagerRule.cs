@@ -55,5 +55,5 @@ internal static class ManagerRule
         : new SystemdInstructions(facts).For(request);
 
     private static EtcdClusterException Error(EtcdTopology topology, string instructions)
-        => new(EtcdError.ManagedByOtherTool, topology, ManagerOf(topology), instructions) { Subject = topology };
+        => new(EtcdError.ManagedByOtherTool, topology, ManagerOf(topology), new TextBlock(instructions)) { Subject = topology };
 }

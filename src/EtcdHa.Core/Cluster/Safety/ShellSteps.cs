@@ -14,26 +14,22 @@ internal static class ShellSteps
 
     public static string Steps(params IEnumerable<string> steps) => string.Join('\n', steps);
 
-    /// <summary>Returns a text as one word of a shell command. It is quoted only if necessary.</summary>
-    public static string Word(string text)
-        => text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "/._-:,=@".Contains(c, StringComparison.Ordinal))
-            ? text
-            : PosixShell.Quote(text);
+    /// <summary>Returns a command that runs a script, so that sudo applies to all of it.</summary>
+    public static string Shell(string script) => $"sh -c {PosixShell.Quote(script)}";
 
     /// <summary>Returns the start of an etcdctl command. Before etcd 3.4, etcdctl uses the v2 API by default.</summary>
-    public static string Etcdctl(EtcdTopology topology, string program = "etcdctl")
-        => IsEtcdBefore(topology, new(3, 4)) ? $"env ETCDCTL_API=3 {program}" : program;
+    public static string Etcdctl(EtcdTopology topology) => IsEtcdBefore(topology, new(3, 4)) ? "env ETCDCTL_API=3 etcdctl" : "etcdctl";
 
     /// <summary>False if the topology's etcd version is unknown.</summary>
     public static bool IsEtcdBefore(EtcdTopology topology, Version version)
         => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } own && own < version;
 
-    /// <summary>Returns etcdctl's options for a member's own host.</summary>
-    public static string ClientOptions(EtcdTopology topology, EtcdMember member)
+    /// <summary>Returns the TLS options of etcdctl or curl for a member's own host.</summary>
+    public static string TlsOptions(EtcdTopology topology, EtcdMember member)
     {
-        return $"--endpoints {Word(member.ListenClientUrl(topology))} --cacert {PathOf(KubeadmCertificates.CaCertificateFile)} "
+        return $"--cacert {PathOf(KubeadmCertificates.CaCertificateFile)} "
             + $"--cert {PathOf(KubeadmCertificates.PeerName + ".crt")} --key {PathOf(KubeadmCertificates.PeerName + ".key")}";
 
-        string PathOf(string file) => Word(member.PathOf(topology, file));
+        string PathOf(string file) => PosixShell.Word(member.PathOf(topology, file));
     }
 }

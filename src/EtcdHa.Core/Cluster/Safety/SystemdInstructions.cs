@@ -1,14 +1,17 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.DataDirectory;
-using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Safety.ShellSteps;
+using static EtcdHa.Core.Transport.Shell.PosixShell;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>How to do with systemctl and etcd's own tools what EtcdHa does not do on members that run as services.</summary>
 internal sealed class SystemdInstructions(ClusterFacts facts)
 {
+    // Other users could replace or read a file in a shared folder such as /var/tmp.
+    private const string Snapshot = "/root/etcd-snapshot.db";
+
     private EtcdTopology Topology => facts.Topology;
 
     /// <summary>Returns the command that keeps a removed member from starting again.</summary>
@@ -31,7 +34,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         ChangeMemberRequest change => Steps(
             Step(
                 $"On {change.Member}, update the member list:",
-                $"{Etcdctl(change.Member)} member update {IdOf(change.Member)} --peer-urls {change.Changed.PeerUrl(Topology)}"),
+                $"{Etcdctl(change.Member)} member update {IdOf(change.Member)} --peer-urls {Word(change.Changed.PeerUrl(Topology))}"),
             ChangeSettings([change.Member], "Then change the name or the URLs, and issue certificates for a new address.")),
         { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles }
             => Steps(request.Targets.Select(Renew)),
@@ -67,14 +70,21 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     private string ChangeOwner(EtcdMember member) => $"chown -R --reference={DirectoryOf(member)} {DataOf(member)}";
 
+    // A unit on another host is a guess, and one host must not choose what the operator starts or stops there.
     private string UnitOf(EtcdMember member)
-        => (facts.HostOf(member)?.Unit ?? facts.Hosts.Select(host => host.Unit).FirstOrDefault(unit => unit is not null))?.Name ?? "etcd";
+    {
+        IEnumerable<InspectedHost> known = facts.Hosts.Where(host => host.Unit is not null);
+        var usual = MostHosts.Say(known, host => host.Unit!.Name, Topology.Members.Count);
+        string? name = facts.HostOf(member)?.Unit?.Name ?? (usual is { IsUndisputed: true } ? usual.Value : null);
+        return name is null or ['-', ..] ? "etcd" : name;
+    }
 
-    private string Etcdctl(EtcdMember member) => $"{ShellSteps.Etcdctl(Topology)} {ClientOptions(Topology, member)}";
+    private string Etcdctl(EtcdMember member)
+        => $"{ShellSteps.Etcdctl(Topology)} --endpoints {Word(member.ListenClientUrl(Topology))} {TlsOptions(Topology, member)}";
 
     private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
 
-    private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), $"sh -c {Word(RenameData(member))}"];
+    private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), Shell(RenameData(member))];
 
     private string RenameData(EtcdMember member) => $"[ ! -e {DataOf(member)} ] || mv -T {DataOf(member)} {DataOf(member)}.$(date +%s)";
 
@@ -113,7 +123,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
                 $"On {others[0]}:",
                 [
                     .. replaced.Select(member => $"{etcdctl} member remove {IdOf(member)}"),
-                    $"{etcdctl} member add {Word(joining.Name)} --peer-urls {joining.PeerUrl(Topology)}",
+                    $"{etcdctl} member add {Word(joining.Name)} --peer-urls {Word(joining.PeerUrl(Topology))}",
                 ]),
             Step(
                 $"On {joining}, put the printed initial cluster and the state \"existing\" in etcd's settings, and then run:",
@@ -137,18 +147,18 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         return Steps(
         [
             Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", Topology.Members[0])),
-            $"Copy {source} to /var/tmp/snapshot.db on {string.Join(", ", members.AsEnumerable())}.",
-            .. members.Select(member => Step($"On {member}:", $"sh -ec {PosixShell.Quote(RestoreScript(member))}")),
+            $"Copy {source} to {Snapshot} on {string.Join(", ", members.AsEnumerable())}.",
+            .. members.Select(member => Step($"On {member}:", $"sh -ec {Quote(RestoreScript(member))}")),
             Step("Only if that has succeeded on each of these hosts, run there:", Systemctl("start --no-block", Topology.Members[0])),
-            "Start the API servers, and refresh the topology with Import-EtcdCluster -Refresh."
+            $"Start the API servers, delete {Snapshot}, and refresh the topology with Import-EtcdCluster -Refresh."
                 + (canBump ? "" : " This etcd version cannot raise the revision, so also restart all kubelets and controllers."),
         ]);
 
         // One script, so that the old data stays in place if the restore fails.
         string RestoreScript(EtcdMember member) => string.Join(
             "; ",
-            $"{tool} snapshot restore /var/tmp/snapshot.db --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
-                + $"--initial-advertise-peer-urls {member.PeerUrl(Topology)} {options}",
+            $"{tool} snapshot restore {Snapshot} --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
+                + $"--initial-advertise-peer-urls {Word(member.PeerUrl(Topology))} {options}",
             RenameData(member), $"mv -T {DirectoryOf(member)}/restored/member {DataOf(member)}", $"rmdir {DirectoryOf(member)}/restored",
             ChangeOwner(member));
     }

@@ -70,16 +70,12 @@ internal static partial class CommandText
 
         if (!Unprintable().IsMatch(text))
         {
-            return $"'{SingleQuote().Replace(text, "$0$0")}'";
+            return TerminalText.SingleQuoted(text);
         }
 
         string escaped = SpecialInDoubleQuotes().Replace(text, "`$0");
         return $"\"{Unprintable().Replace(escaped, c => $"`u{{{(int)c.Value[0]:x}}}")}\"";
     }
-
-    // PowerShell also treats typographic quotation marks as quotes (language specification, 2.3.5.2).
-    [GeneratedRegex(@"['\u2018-\u201B]")]
-    private static partial Regex SingleQuote();
 
     [GeneratedRegex(@"[`$""\u201C-\u201E]")]
     private static partial Regex SpecialInDoubleQuotes();

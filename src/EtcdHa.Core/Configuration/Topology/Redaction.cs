@@ -7,14 +7,14 @@ namespace EtcdHa.Core.Configuration.Topology;
 /// Replaces the secrets in log messages, settings and configuration files. A secret is recognized by the name before it: a password, a
 /// token, an environment variable, or the value in an etcd request. If its end is unclear, the rest of the line is replaced too.
 /// </summary>
-internal static class Redaction
+internal static partial class Redaction
 {
     public const string Mark = "(redacted)";
 
     private static readonly string[] SecretWords =
     [
         "passw", "passphrase", "secret", "token", "credential", "signature", "apikey", "api-key", "api_key", "accesskey", "access-key",
-        "access_key", "discovery-user", "certificateKey",
+        "access_key", "discovery-user", "certificateKey", "url-header",
     ];
 
     // The fields in which etcd's requests and Kubernetes' objects hold their content.
@@ -46,7 +46,10 @@ internal static class Redaction
     public static string Setting(EtcdNameValue setting) => $"{setting.Name}={Value(setting.Name, setting.Value)}";
 
     /// <summary>Returns the same string if the line has no secret.</summary>
-    public static string Line(string line)
+    public static string Line(string line) => Line(line, keepsValues: false);
+
+    // With keepsValues, variables and content fields count as secret only if their names say so.
+    private static string Line(string line, bool keepsValues)
     {
         StringBuilder? result = null;
         int copied = 0;
@@ -59,7 +62,7 @@ internal static class Redaction
                 continue;
             }
 
-            (int start, int end) = SecretAfter(line, i);
+            (int start, int end) = SecretAfter(line, i, keepsValues);
             if (end > start && end > copied)
             {
                 result ??= new();
@@ -137,7 +140,7 @@ internal static class Redaction
     }
 
     // Returns an empty range if no secret follows the separator.
-    private static (int Start, int End) SecretAfter(string line, int separator)
+    private static (int Start, int End) SecretAfter(string line, int separator, bool keepsValues)
     {
         ReadOnlySpan<char> before = line.AsSpan(0, separator);
         if (line.AsSpan(separator).StartsWith("://"))
@@ -177,7 +180,8 @@ internal static class Redaction
         return line[separator] switch
         {
             ' ' => EndsWithAny(before, Phrases, StringComparison.Ordinal) ? Word(line, start) : default,
-            '=' when IsVariable(name) || name is "Environment" => (start, line.Length),
+            '=' or ':' when keepsValues && IsContentName(name) => default,
+            '=' when !keepsValues && (IsVariable(name) || name is "Environment") => (start, line.Length),
             '=' or ':' => Field(line, name, named[..nameStart], start),
             _ => default,
         };

@@ -28,10 +28,10 @@ internal sealed class CertificateDocument
 
         Sha256 = Sha256Sum.Of(der);
         SubjectName = certificate.SubjectName.RawData;
-        Subject = certificate.SubjectName.Name;
-        CommonName = CommonNameOf(certificate.SubjectName);
+        Subject = TerminalText.Line(certificate.SubjectName.Name);
+        CommonName = TerminalText.Line(CommonNameOf(certificate.SubjectName));
         IssuerName = certificate.IssuerName.RawData;
-        Issuer = certificate.IssuerName.Name;
+        Issuer = TerminalText.Line(certificate.IssuerName.Name);
         SerialNumber = Convert.ToHexString(certificate.SerialNumberBytes.Span).ToLowerInvariant();
         NotBefore = new DateTimeOffset(certificate.NotBefore).ToUniversalTime();
         NotAfter = new DateTimeOffset(certificate.NotAfter).ToUniversalTime();

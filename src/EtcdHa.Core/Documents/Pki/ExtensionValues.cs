@@ -88,12 +88,14 @@ internal sealed record ExtensionValues
             Asn1Tag contextTag = new(TagClass.ContextSpecific, tag.TagValue);
             names.Add(tag.TagValue switch
             {
-                1 => new AlternativeName("e-mail", reader.ReadCharacterString(UniversalTagNumber.IA5String, contextTag)),
-                2 => new AlternativeName(AlternativeName.Dns, reader.ReadCharacterString(UniversalTagNumber.IA5String, contextTag)),
-                6 => new AlternativeName(AlternativeName.Uri, reader.ReadCharacterString(UniversalTagNumber.IA5String, contextTag)),
+                1 => new AlternativeName("e-mail", Text()),
+                2 => new AlternativeName(AlternativeName.Dns, Text()),
+                6 => new AlternativeName(AlternativeName.Uri, Text()),
                 7 => new AlternativeName(AlternativeName.IP, new IPAddress(reader.ReadOctetString(contextTag)).ToString()),
                 _ => new AlternativeName("other", Convert.ToHexString(reader.ReadEncodedValue().Span)),
             });
+
+            string Text() => TerminalText.Line(reader.ReadCharacterString(UniversalTagNumber.IA5String, contextTag), TerminalText.MaxValue);
         }
 
         return names;

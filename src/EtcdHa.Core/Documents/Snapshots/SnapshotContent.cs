@@ -97,7 +97,7 @@ internal sealed class SnapshotContent
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 
-    private static string Text(ReadOnlySpan<byte> bytes) => TerminalText.Sanitize(Encoding.UTF8.GetString(bytes));
+    private static string Text(ReadOnlySpan<byte> bytes) => TerminalText.Line(Encoding.UTF8.GetString(bytes));
 
     private void Add(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -133,10 +133,10 @@ internal sealed class SnapshotContent
                 break;
             case ("members", _):
                 Member member = JsonSerializer.Deserialize<Member>(value, AnyCase) ?? throw new JsonException();
-                _members.Add(new(name, TerminalText.Sanitize(member.Name ?? ""))
+                _members.Add(new(name, TerminalText.Line(member.Name ?? ""))
                 {
-                    PeerUrls = [.. member.PeerUrls?.OfType<string>().Select(TerminalText.Sanitize) ?? []],
-                    ClientUrls = [.. member.ClientUrls?.OfType<string>().Select(TerminalText.Sanitize) ?? []],
+                    PeerUrls = [.. member.PeerUrls?.OfType<string>().Select(TerminalText.Line) ?? []],
+                    ClientUrls = [.. member.ClientUrls?.OfType<string>().Select(TerminalText.Line) ?? []],
                     IsLearner = member.IsLearner,
                 });
                 break;

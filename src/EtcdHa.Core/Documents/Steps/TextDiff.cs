@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using DiffPlex.Renderer;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Documents.Steps;
 
@@ -27,7 +28,7 @@ internal static partial class TextDiff
 
         string diff = UnidiffRenderer.GenerateUnidiff(old, desired, ignoreWhitespace: false);
         IEnumerable<string> lines = diff.Split(["\r\n", "\n"], StringSplitOptions.RemoveEmptyEntries).Skip(2);
-        return WithoutSecrets(lines, SecretMask.LinesOf(old), SecretMask.LinesOf(desired));
+        return WithoutSecrets(lines, Redaction.DiffLines(old), Redaction.DiffLines(desired));
     }
 
     /// <summary>Returns the added and removed lines of a diff from <see cref="Unified"/>, with their signs.</summary>

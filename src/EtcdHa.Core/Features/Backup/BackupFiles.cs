@@ -278,7 +278,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
     private sealed class UntrustedText : JsonConverter<string>
     {
         public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-            => TerminalText.Sanitize(reader.GetString()!);
+            => TerminalText.Line(reader.GetString()!, maxLength: int.MaxValue);
 
         public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
     }

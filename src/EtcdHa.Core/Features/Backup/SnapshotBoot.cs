@@ -7,6 +7,7 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Backup;
@@ -56,12 +57,20 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
             await RemoteFile.UploadAsync(session, file, sha256, $"{_folder}/snapshot.db", progress, cancellationToken);
             RemoteOutput output = await session.RunAsync(
                 "start a test etcd from the snapshot", BootScript(tools, hasChecksum), LongTimeout, cancellationToken);
-            return output.ExitCode == 0 ? Read(output.Answer) : throw NotBooted(RemoteText.LastLines(output.ErrorOutput.Span));
+            return output.ExitCode == 0 ? Read(output.Answer) : throw NotBooted(FailureIn(output.ErrorText));
         }
         finally
         {
             await RemoveAsync();
         }
+    }
+
+    // etcd and its tools log progress too, which is left out.
+    private static string FailureIn(string errorText)
+    {
+        LogLine[] lines = [.. errorText.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(LogLine.Parse)];
+        IEnumerable<LogLine> shown = lines.Where(line => line.Level is null or >= EtcdLogLevel.Warning);
+        return RemoteText.LastDistinct(shown.Select(line => line.Text), 3) is { Length: > 0 } text ? text : "no message";
     }
 
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };

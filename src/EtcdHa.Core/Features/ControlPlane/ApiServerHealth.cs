@@ -27,7 +27,7 @@ internal static class ApiServerHealth
             await using TlsStream stream = await TlsStream.OpenAsync(endpoint, TlsHandshake.Unverified(endpoint.Host), limit.Token);
             await stream.WriteAsync("GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"u8.ToArray(), limit.Token);
             using var reader = new StreamReader(stream);
-            string? answer = await reader.ReadLineAsync(limit.Token) is { } first ? RemoteText.Clean(first) : null;
+            string? answer = await reader.ReadLineAsync(limit.Token) is { } first ? TerminalText.Line(first) : null;
             string? status = answer?.Split(' ').ElementAtOrDefault(1);
             if (status == "401")
             {

@@ -214,7 +214,7 @@ internal static class EditImport
     }
 
     private static EtcdStagingException Unsupported(StagedEdit edit, string reason)
-        => new(EtcdError.StagedEditUnsupported, edit.Path, reason);
+        => new(EtcdError.StagedEditUnsupported, edit.Path, new TextBlock(reason));
 
     private sealed record Difference(StagedEdit Edit, EtcdTopology Before, EtcdTopology After)
     {

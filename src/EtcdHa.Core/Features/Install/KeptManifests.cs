@@ -94,7 +94,8 @@ internal static class KeptManifests
                 ? "The differences are kept. To put them in the topology, run "
                     + $"{CommandText.Refresh(context.Topology, context.StagingPath)}."
                 : "The member cannot start with this manifest, so it gets the topology's.";
-            context.Events.Warning($"{member}: the manifest on the host (-) differs from the topology (+). {consequence}\n{drift}");
+            context.Events.Warning(
+                $"{member}: the manifest on the host (-) differs from the topology (+). {consequence}\n{TerminalText.SetOff(drift)}");
             if (isKept)
             {
                 context.Events.Recommend(FollowUps.DiscardManifestEdits);

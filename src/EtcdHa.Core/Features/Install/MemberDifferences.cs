@@ -30,9 +30,9 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
             StagingPath = _target.StagingPath,
             HostName = _target.HostName,
             Kind = kind,
-            Target = TerminalText.Sanitize(target),
+            Target = TerminalText.Line(target),
             Expected = expected ?? Absent,
-            Actual = TerminalText.Sanitize(actual ?? Absent),
+            Actual = TerminalText.Line(actual ?? Absent, TerminalText.MaxSentence),
             Severity = severity,
         };
 
@@ -105,7 +105,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
         if (ManifestDrift.OfOutline(found, desired) is { Length: > 0 } diff)
         {
-            yield return Row(EtcdDifferenceKind.Manifest, path, "the topology's manifest", diff);
+            yield return Row(EtcdDifferenceKind.Manifest, path, "the topology's manifest", "") with { Actual = TerminalText.SetOff(diff) };
         }
     }
 

@@ -85,7 +85,7 @@ internal static class PlanText
             _ => "",
         };
         string what = step.Component == EtcdComponent.StagingFolder ? $"{step.Action}: {step.Target}" : step.Target;
-        return $"{sign} {what}{after}: {step.Reason}";
+        return TerminalText.Line($"{sign} {what}{after}: {step.Reason}", TerminalText.MaxSentence);
     }
 
     private static void Cluster(StringBuilder text, EtcdPlan plan)

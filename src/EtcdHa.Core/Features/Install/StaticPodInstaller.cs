@@ -4,6 +4,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
@@ -135,7 +136,9 @@ internal static class StaticPodInstaller
         bool isInaccessible = data.Ids is { } owner && !access.CanUse(owner, data.Mode);
         if (isInaccessible && EtcdPod.Parse(found) is { } pod && pod.User != access.Etcd)
         {
-            throw new EtcdHostException(EtcdError.EtcdUserChanged, target.HostName, access.Etcd, target.Topology.DataDirectory, data.Owner)
+            string directory = target.Topology.DataDirectory;
+            throw new EtcdHostException(
+                EtcdError.EtcdUserChanged, target.HostName, access.Etcd, directory, data.Owner, PosixShell.Word(directory))
             {
                 Subject = target.Member,
             };

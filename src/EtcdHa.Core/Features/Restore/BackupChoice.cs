@@ -55,7 +55,8 @@ internal sealed record BackupChoice(string ClusterName, Func<string, string> Com
         }
 
         IEnumerable<EtcdBackup> choices = best.Length > 0 ? best : backups.DistinctBy(backup => KnownRevision.Of(backup).Timeline?.Name);
-        throw new EtcdStagingException(EtcdError.RestoreTimelineAmbiguous, folder, ClusterName, string.Concat(choices.Select(Choice)));
+        throw new EtcdStagingException(
+            EtcdError.RestoreTimelineAmbiguous, folder, ClusterName, new TextBlock(string.Concat(choices.Select(Choice))));
 
         EtcdBackup? BestOf(Timeline timeline)
         {

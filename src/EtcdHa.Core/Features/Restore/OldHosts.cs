@@ -51,7 +51,8 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
         if (running is [var first, ..])
         {
             string state = $"etcd at {AddressesOf(running)} has {(first.Quorum is null ? "its data" : "a quorum")}";
-            throw new EtcdClusterException(EtcdError.RestoreOriginalRunning, topology, state, Remedy(topology, stagingPath, running))
+            throw new EtcdClusterException(
+                EtcdError.RestoreOriginalRunning, topology, state, new TextBlock(Remedy(topology, stagingPath, running)))
             {
                 Subject = topology,
             };

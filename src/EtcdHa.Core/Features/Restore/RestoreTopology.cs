@@ -22,7 +22,7 @@ internal static class RestoreTopology
         EtcdTopology usable = TopologyFiles.MapPaths(saved, Existing);
         if (missing.Count > 0)
         {
-            string files = TerminalText.Sanitize(string.Join(", ", missing));
+            string files = TerminalText.Line(string.Join(", ", missing));
             warn($"The topology in the backup refers to SSH files that this workstation does not have: {files}. "
                 + "Your OpenSSH configuration and default files are used instead.");
         }

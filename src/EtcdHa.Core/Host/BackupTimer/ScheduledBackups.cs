@@ -3,6 +3,7 @@ using System.Text.Json;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Logs;
 
 namespace EtcdHa.Core.Host.BackupTimer;
 
@@ -112,7 +113,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         return new(
             timer is { ActiveState: "active", UnitFileState: "enabled" },
             hasFailed,
-            hasFailed && !hasFailureCode ? "the last backup failed; see journalctl -u etcdha-backup" : answer.Value("backup-reason"),
+            hasFailed && !hasFailureCode ? "the last backup failed; see journalctl -u etcdha-backup" : Shown(answer.Value("backup-reason")),
             answer.Of(ScheduledBackup.Query))
         {
             IsLoaded = answer.Values("backup-stale") is [not "yes", not "yes"],
@@ -130,12 +131,14 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     {
         if (answer.Value("backup-copy-error") is { Length: > 0 } error)
         {
-            return Redaction.Line(error);
+            return Shown(error);
         }
 
         // A backup can stay in the queue without a recorded error, for example after a power failure during the copy.
         return pending > 0 && service.ActiveState != "activating" ? "the backup service stopped before it had copied all backups" : null;
     }
+
+    private static string? Shown(string? text) => text is null ? null : TerminalText.Line(LogLine.Parse(text).Text);
 
     private static DateTimeOffset? Time(string? text, string format = "yyyy-MM-dd'T'HH:mm:ss'Z'") => DateTimeOffset.TryParseExact(
         text, format, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)

@@ -32,7 +32,7 @@ internal static partial class KubeletJournal
         from line in journal
         let error = PodError().Match(line)
         where error.Success
-        select RemoteText.Clean(Redaction.Line(error.Groups["reason"].Value).Replace("\\", "", StringComparison.Ordinal));
+        select TerminalText.Line(Redaction.Line(error.Groups["reason"].Value).Replace("\\", "", StringComparison.Ordinal));
 
     // Kubernetes 1.21 changed this message of pod_workers.go from text to key-value pairs.
     [GeneratedRegex(@"Error syncing pod(, skipping"" err=""(?<reason>.*)"" pod=| .*, skipping: (?<reason>.*))")]

@@ -123,7 +123,7 @@ internal static class RunJournalReader
         var fields = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (string[] line in lines.Select(l => l.Split('|', 2)).Where(l => l.Length == 2))
         {
-            fields[line[0]] = RemoteText.Clean(line[1]);
+            fields[line[0]] = TerminalText.Line(line[1]);
         }
 
         return fields;

@@ -43,8 +43,6 @@ internal sealed partial record LogLine(EtcdLogLevel? Level, string Text, string 
         return new(null, IsFragment(text) ? Redaction.Mark : Redact(text));
     }
 
-    public static string Truncate(string text) => text.Length <= MaximumLength ? text : text[..MaximumLength] + "…";
-
     private static string Redact(string text) => Redaction.Line(Shorten(text));
 
     // A URL that is cut before its @ would keep its password.
@@ -57,7 +55,7 @@ internal sealed partial record LogLine(EtcdLogLevel? Level, string Text, string 
 
         int url = text.AsSpan(0, MaximumLength).LastIndexOf("://");
         bool cutsUrl = url >= 0 && !text.AsSpan(url..MaximumLength).ContainsAny(' ', '"');
-        return cutsUrl ? text[..url] + "…" : Truncate(text);
+        return cutsUrl ? text[..url] + "…" : TerminalText.Cut(text, MaximumLength);
     }
 
     // The rest of a line that was split can start inside a secret, where no name identifies it.

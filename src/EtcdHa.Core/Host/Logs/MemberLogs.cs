@@ -94,8 +94,7 @@ internal sealed class MemberLogs(EtcdTopology topology, EtcdMember member, LogRe
 
     // One entry is one line of output, so a line break in a message cannot forge another entry.
     private static string Printable(string message)
-        => TerminalText.Sanitize(message.TrimEnd().ReplaceLineEndings(@"\n"))
-            .Replace('\t', ' ').Replace('\x1e', '\uFFFD').Replace('\x1f', '\uFFFD');
+        => TerminalText.Line(message.TrimEnd().ReplaceLineEndings(@"\n"), LogLine.MaximumLength);
 
     private async Task<IEnumerable<EtcdLogEntry>> ReadNewestAsync(ILogSource source, LogScriptRunner run, int? runFromEnd)
     {
@@ -138,7 +137,7 @@ internal sealed class MemberLogs(EtcdTopology topology, EtcdMember member, LogRe
                     Member = member.Name,
                     Source = source.Source,
                     Level = level,
-                    Message = Printable(LogLine.Truncate(line.Text + line.Details)),
+                    Message = Printable(line.Text + line.Details),
                     Cluster = topology.ToString(),
                 };
             }

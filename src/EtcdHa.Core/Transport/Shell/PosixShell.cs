@@ -27,6 +27,18 @@ internal static class PosixShell
             : "'" + value.Replace("'", "'\\''", StringComparison.Ordinal) + "'";
     }
 
+    /// <summary>Returns a text as one word of a command that is shown to the operator. It is quoted only if necessary.</summary>
+    /// <returns>A placeholder if a message could not show the text as it is.</returns>
+    public static string Word(string text)
+    {
+        if (TerminalText.Line(text, TerminalText.MaxValue) != text)
+        {
+            return "<unprintable value>";
+        }
+
+        return text.Length > 0 && text.All(c => IsSafe(c) || c == '=') ? text : Quote(text);
+    }
+
     public static string Join(params IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
     /// <summary>

@@ -1,22 +1,23 @@
-using System.Globalization;
 using System.Text;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>Sanitizes output from a host for display.</summary>
+/// <summary>Selects the part of a host's output that a message shows.</summary>
 internal static class RemoteText
 {
     private const int MaximumLines = 5;
     private const int MaximumCharacters = 800;
+    private const int MaximumLineLength = 8192;
 
     public static string Decode(ReadOnlySpan<byte> bytes) => TerminalText.Sanitize(Encoding.UTF8.GetString(bytes));
 
     /// <summary>Returns the last non-empty lines of a remote command's output, joined by <c>"; "</c>.</summary>
-    /// <returns>At most 5 lines and 800 characters, without control characters; "no message" if there are no lines.</returns>
+    /// <returns>At most 5 lines and 800 characters, without control characters and secrets; "no message" if there are no lines.</returns>
     public static string LastLines(ReadOnlySpan<byte> bytes)
     {
-        IEnumerable<string> lines = Encoding.UTF8.GetString(bytes).Split('\n').Select(Clean).Where(line => line.Length > 0);
-        string text = string.Join("; ", lines.TakeLast(MaximumLines));
+        IEnumerable<string> lines = Encoding.UTF8.GetString(bytes).Split('\n').Where(line => !string.IsNullOrWhiteSpace(line));
+        string text = string.Join("; ", lines.TakeLast(MaximumLines).Select(Shown));
         return text.Length == 0 ? "no message" : text.Length <= MaximumCharacters ? text : "…" + text[^MaximumCharacters..];
     }
 
@@ -27,10 +28,6 @@ internal static class RemoteText
         return last.Length == 0 ? "" : LastLines(Encoding.UTF8.GetBytes(string.Join('\n', last)));
     }
 
-    /// <summary>Removes control and format characters from a line, and trims the result.</summary>
-    public static string Clean(string line) => new string(
-        [
-            .. line.Replace('\t', ' ')
-                .Where(c => char.GetUnicodeCategory(c) is not (UnicodeCategory.Control or UnicodeCategory.Format)),
-        ]).Trim();
+    private static string Shown(string line)
+        => TerminalText.Cut(Redaction.Line(TerminalText.Line(line, MaximumLineLength).Trim()), MaximumCharacters - 1);
 }

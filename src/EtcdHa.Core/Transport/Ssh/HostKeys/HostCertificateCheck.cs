@@ -50,11 +50,11 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
             _ when side > 0 => $"the certificate expired at {SshCertificate.Time(certificate.ValidBefore)}",
             { Principals.Count: 0 } => "the certificate lists no host names",
             _ when !certificate.Principals.Any(principal => SshPattern.Matches(principal, name))
-                => $"the certificate is for {SshErrors.Sanitize(string.Join(", ", certificate.Principals))}, not for {name}",
+                => $"the certificate is for {SshErrors.Clause(string.Join(", ", certificate.Principals))}, not for {name}",
             { CriticalOptions: [var option, ..] }
-                => $"the certificate has the critical option '{SshErrors.Sanitize(option)}', which is not allowed in a host certificate",
+                => $"the certificate has the critical option '{SshErrors.Clause(option)}', which is not allowed in a host certificate",
             _ when !SignatureAlgorithms.Contains(certificate.SignatureAlgorithm)
-                => $"the certificate's signature algorithm, {SshErrors.Sanitize(certificate.SignatureAlgorithm)}, is not allowed",
+                => $"the certificate's signature algorithm, {SshErrors.Clause(certificate.SignatureAlgorithm)}, is not allowed",
             _ => null,
         };
     }

@@ -116,7 +116,7 @@ internal static class SshHostKeyScanner
             KnownHostsLocation = check.Ca.Entry?.Location,
             KnownHostsLine = $"@cert-authority {name.Text} {certificate.Ca}",
             CaFingerprint = certificate.Ca.Fingerprint,
-            Principals = [.. certificate.Principals.Select(SshErrors.Sanitize)],
+            Principals = [.. certificate.Principals.Select(SshErrors.Clause)],
             ValidAfter = certificate.ValidAfter == 0 ? null : SshCertificate.DateOf(certificate.ValidAfter),
             ValidBefore = SshCertificate.DateOf(certificate.ValidBefore),
             Problem = problem,

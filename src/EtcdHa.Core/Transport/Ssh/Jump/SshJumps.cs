@@ -77,7 +77,7 @@ internal sealed class SshJumps(ISshConnector hops)
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        string preBannerText = IsSsh(received.AsSpan(0, length)) ? "" : SshErrors.Sanitize(Encoding.UTF8.GetString(received, 0, length));
+        string preBannerText = IsSsh(received.AsSpan(0, length)) ? "" : SshErrors.Clause(Encoding.UTF8.GetString(received, 0, length));
         return preBannerText.Length > 0 ? preBannerText : "no message";
     }
 

@@ -66,7 +66,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTimeout = null, TimeSp
         catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException or TimeoutException
             or NotSupportedException or ArgumentException)
         {
-            throw Unavailable(e, SshErrors.Sanitize(e.Message));
+            throw Unavailable(e, SshErrors.Clause(e.Message));
         }
     }
 

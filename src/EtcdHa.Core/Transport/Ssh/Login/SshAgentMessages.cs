@@ -100,7 +100,7 @@ internal static class SshAgentMessages
 
     // A key's comment is untrusted text.
     private static string Comment(ReadOnlySpan<byte> bytes) =>
-        SshErrors.Sanitize(Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaximumComment)]));
+        SshErrors.Clause(Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaximumComment)]));
 }
 
 /// <summary>A key that an ssh-agent holds.</summary>

@@ -98,7 +98,7 @@ internal sealed class SshCandidates
 
         SshSigner signer = inAgent is not null ? agentSigner(inAgent) : new SshFileSigner(file!);
         string names = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(string.Join(", ", certificate.Principals)));
-        string principals = names.Length == 0 ? "any user" : SshErrors.Sanitize(names);
+        string principals = names.Length == 0 ? "any user" : SshErrors.Clause(names);
         Add(certificate.Key, certificate, signer, $"{path}, a certificate for {principals}");
     }
 

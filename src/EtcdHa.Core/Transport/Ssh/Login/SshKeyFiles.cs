@@ -128,7 +128,7 @@ internal static class SshKeyFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException or ArgumentException)
         {
-            throw new EtcdSshAuthenticationException(e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Sanitize(e.Message))
+            throw new EtcdSshAuthenticationException(e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Clause(e.Message))
             {
                 Subject = path,
             };

@@ -56,7 +56,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
 
         if (_isAnswered || questions is not [{ IsEchoed: false } question] || !IsPasswordPrompt(question.Request))
         {
-            throw Error(EtcdError.SshPromptUnsupported, _host, SshErrors.Sanitize(string.Join(" ", questions.Select(q => q.Request))));
+            throw Error(EtcdError.SshPromptUnsupported, _host, SshErrors.Clause(string.Join(" ", questions.Select(q => q.Request))));
         }
 
         _isAnswered = true;

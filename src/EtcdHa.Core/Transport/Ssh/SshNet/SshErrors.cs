@@ -39,14 +39,14 @@ internal static class SshErrors
                 => TooMany(e, subject, login),
             TimeoutException or SshOperationTimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut }
                 => ConnectTimeout(cause, target),
-            SocketException e => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Sanitize(e.Message)) { Subject = subject },
+            SocketException e => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Clause(e.Message)) { Subject = subject },
             SshConnectionException { DisconnectReason: DisconnectReason.KeyExchangeFailed } when !IsUnverified(cause)
                 => NoCommonAlgorithm(cause, target, connection),
             // SSH.NET throws KeyNotFoundException if the host key uses an algorithm that was not offered.
             KeyNotFoundException => NoCommonAlgorithm(cause, target, connection),
             _ when IsCryptographyFailure(cause)
-                => new EtcdSshException(cause, EtcdError.SshCryptographyFailed, endPoint, Sanitize(cause.Message)) { Subject = subject },
-            _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Sanitize(cause.Message)) { Subject = subject },
+                => new EtcdSshException(cause, EtcdError.SshCryptographyFailed, endPoint, Clause(cause.Message)) { Subject = subject },
+            _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Clause(cause.Message)) { Subject = subject },
         };
     }
 
@@ -86,12 +86,12 @@ internal static class SshErrors
             _ => EtcdError.SshJumpChannelRefused,
         };
         string endPoint = EndPoint(host, port);
-        string reason = cause.Message.Length > 0 ? Sanitize(cause.Message) : cause.Reason.ToString(CultureInfo.InvariantCulture);
+        string reason = cause.Message.Length > 0 ? Clause(cause.Message) : cause.Reason.ToString(CultureInfo.InvariantCulture);
         return new EtcdSshException(cause, id, endPoint, through.ToString(), reason) { Subject = endPoint };
     }
 
     private static EtcdSshException NoCommonAlgorithm(Exception cause, ResolvedSshTarget target, ConnectionInfo connection) =>
-        new(cause, EtcdError.SshNoCommonAlgorithm, EndPoint(target), Sanitize(cause.Message),
+        new(cause, EtcdError.SshNoCommonAlgorithm, EndPoint(target), Clause(cause.Message),
             SshAlgorithms.Offered(connection, cause.Message))
         {
             Subject = target.ToString(),
@@ -106,7 +106,7 @@ internal static class SshErrors
         // because some messages name only the method that was tried.
         int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
         int close = cause.Message.LastIndexOf(')');
-        string offered = Sanitize(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
+        string offered = Clause(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
         if (login is { IsEmpty: true })
         {
             return login.Skipped.Count > 0
@@ -133,9 +133,6 @@ internal static class SshErrors
 
     private static string EndPoint(ResolvedSshTarget target) => EndPoint(target.HostName, target.Port);
 
-    /// <summary>
-    /// Makes text from a server, a file or an agent safe for a message: one line of at most 300 characters, without control characters.
-    /// </summary>
-    public static string Sanitize(string message) =>
-        new string([.. message.Select(c => char.IsControl(c) ? ' ' : c).Take(300)]).Trim().TrimEnd('.');
+    /// <summary>Returns text from a server, a file or an agent as a part of a sentence.</summary>
+    public static string Clause(string message) => TerminalText.Line(message).TrimEnd('.');
 }

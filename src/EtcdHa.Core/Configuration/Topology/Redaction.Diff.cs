@@ -1,18 +1,14 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Configuration.Topology;
 
-namespace EtcdHa.Core.Documents.Steps;
+namespace EtcdHa.Core.Configuration.Topology;
 
-/// <summary>
-/// Hides the secrets in a manifest, a drop-in or a kubeadm configuration for a diff. Unlike <see cref="Redaction.File"/>, it keeps every
-/// line and the values of ordinary variables, because the operator must see what changes.
-/// </summary>
-internal static partial class SecretMask
+internal static partial class Redaction
 {
-    private const string Hidden = "(hidden)";
-
-    /// <summary>Returns one line for each line of the text.</summary>
-    public static string[] LinesOf(string text)
+    /// <summary>
+    /// Redacts a manifest, a drop-in or a configuration for a diff. Unlike <see cref="File"/>, it keeps every line and the values of
+    /// ordinary variables, because the operator must see what changes.
+    /// </summary>
+    public static string[] DiffLines(string text)
     {
         string[] lines = text.Split('\n');
         string entryName = "";
@@ -30,17 +26,18 @@ internal static partial class SecretMask
 
             if (indent > secretIndent || (followsSecretFlag && !content.Contains("--", StringComparison.Ordinal)))
             {
-                lines[i] = line[..indent] + Hidden;
+                lines[i] = line[..indent] + Mark;
                 followsSecretFlag = false;
                 continue;
             }
 
             Match? secret = FindSecret(line, ref entryName);
-            lines[i] = Assigned().Replace(secret is null ? line : line[..(secret.Index + secret.Length)] + Hidden, Hidden);
+            string shown = secret is null ? Line(line, keepsValues: true) : line[..(secret.Index + secret.Length)] + Mark;
+            lines[i] = Assigned().Replace(shown, Mark);
 
             // In YAML, a value continues on the lines that are indented further than its key or its list item.
             secretIndent = secret is null ? int.MaxValue : secret.Value.Contains(':', StringComparison.Ordinal) ? secret.Index : indent;
-            followsSecretFlag = Redaction.IsSecretName(FlagWithoutValue().Match(line).Groups["name"].Value);
+            followsSecretFlag = IsSecretName(FlagWithoutValue().Match(line).Groups["name"].Value);
         }
 
         return lines;
@@ -49,7 +46,7 @@ internal static partial class SecretMask
     // In the lists env and extraArgs, an entry has the keys name and value.
     private static Match? FindSecret(string line, ref string entryName)
     {
-        foreach (Match setting in Setting().Matches(line))
+        foreach (Match setting in NamedValue().Matches(line))
         {
             string name = setting.Groups["name"].Value;
             if (name == "name")
@@ -57,7 +54,7 @@ internal static partial class SecretMask
                 entryName = setting.Groups["word"].Value;
             }
 
-            if (Redaction.IsSecretName(name == "value" ? entryName : name))
+            if (IsSecretName(name == "value" ? entryName : name))
             {
                 return setting;
             }
@@ -67,7 +64,7 @@ internal static partial class SecretMask
     }
 
     [GeneratedRegex("""(?<![\w.-])(?<name>[\w.-]+)["']?\s*[:=]\s*(?=\S)(?=["']?(?<word>[\w.-]*))""", RegexOptions.CultureInvariant)]
-    private static partial Regex Setting();
+    private static partial Regex NamedValue();
 
     [GeneratedRegex("""(?<name>--[\w-]+)["']?[\s\\]*$""", RegexOptions.CultureInvariant)]
     private static partial Regex FlagWithoutValue();
