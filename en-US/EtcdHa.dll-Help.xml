@@ -9848,6 +9848,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_BreakIn</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -9881,6 +9885,8 @@
       <maml:para>For stacked etcd, the topology's controlPlane field lists the members' hosts that have the manifest of an API server, even if the API server is down. A refresh adds the nodes that have joined, and removes the nodes that have left.</maml:para>
       <maml:para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example, after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</maml:para>
       <maml:para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are lost. The rest of the file, including comments and SSH settings, is kept.</maml:para>
+      <maml:para>A refresh shows its changes as a diff. It takes what most of the topology's hosts have, and names a host that differs. It asks before it takes a new copy command, encryption certificate, image repository or patch, and before any change that only one host, or only etcd, reports. If you decline a setting, the rest is still refreshed. A refresh never names a new caKeyHost, and keeps the version during an unfinished upgrade and the certificates during an unfinished CA rotation.</maml:para>
+      <maml:para>A first import has only the word of the hosts. Start it at a host that you trust. It lists the settings that run code or grant a name. See about_EtcdHa_BreakIn.</maml:para>
       <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster, even if that cluster has the same member names. It keeps a member that the member list lacks, unless the cluster has removed it.</maml:para>
       <maml:para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</maml:para>
       <maml:para>See about_EtcdHa_TakeOverCluster.</maml:para>
@@ -10211,6 +10217,17 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AcceptChanges</maml:name>
+          <maml:description>
+            <maml:para>With -Refresh, takes the changes that would need a confirmation, such as a new copy command or the settings of a single host. Check them with -WhatIf first. Do not use it in a scheduled job, because a compromised host could then change the topology.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
             <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
@@ -10370,6 +10387,18 @@
         <maml:name>ConfirmMemberList</maml:name>
         <maml:description>
           <maml:para>With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable members that etcd does not list.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AcceptChanges</maml:name>
+        <maml:description>
+          <maml:para>With -Refresh, takes the changes that would need a confirmation, such as a new copy command or the settings of a single host. Check them with -WhatIf first. Do not use it in a scheduled job, because a compromised host could then change the topology.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -32460,6 +32489,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_Secrets</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_BreakIn</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>

@@ -21,6 +21,7 @@
 - href: migrate.md
 - href: unattended-jobs.md
 - href: secrets.md
+- href: break-in.md
 - name: Background
 - href: ../concepts.md
 - href: ../guarantees.md

@@ -66,7 +66,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link B
             ["Get-EtcdCertificate", "Update-EtcdCertificate", "New-EtcdCertificateRequest", "Import-EtcdCertificate"]),
         new(
             "Rotate or import the CA",
-            ["docs/runbooks/rotate-ca.md", "docs/runbooks/secrets.md"],
+            ["docs/runbooks/rotate-ca.md", "docs/runbooks/secrets.md", "docs/runbooks/break-in.md"],
             new("etcd transport security model", Etcd + "op-guide/security/"),
             ["Update-EtcdCertificateAuthority", "Import-EtcdCertificateAuthority"]),
         new(

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa;
 
-/// <summary>Prepares text for the operator's terminal. Text from a host is shown with <see cref="Line"/> or <see cref="SetOff"/>.</summary>
+/// <summary>Prepares text for the operator's terminal. Text from a host is shown with <c>Line</c> or <c>SetOff</c>.</summary>
 internal static partial class TerminalText
 {
     /// <summary>Continues a command on the next line, so that the operator can copy and run a wrapped command.</summary>

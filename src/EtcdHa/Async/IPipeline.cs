@@ -47,8 +47,8 @@ internal interface IPipeline
 
     Task<bool> ShouldProcessAsync(string description, string question, string caption);
 
-    /// <summary>Asks a yes-or-no question. Returns false if the session cannot ask, and with -WhatIf or -Confirm:$false.</summary>
-    Task<bool> AskAsync(string caption, string question);
+    /// <summary>Asks a yes-or-no question. Returns null if the session cannot ask, and with -WhatIf or -Confirm:$false.</summary>
+    Task<bool?> AskAsync(string caption, string question);
 
     /// <param name="question">The prompt, without a trailing colon.</param>
     /// <returns>The answer, which can be empty; null if the session is not interactive.</returns>

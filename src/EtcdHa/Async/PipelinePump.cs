@@ -116,7 +116,7 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?>? tryHold,
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
         => InvokeOnPipelineThread(() => cmdlet.ConfirmChange(description, question, caption));
 
-    public Task<bool> AskAsync(string caption, string question) => InvokeOnPipelineThread(() => cmdlet.Ask(caption, question));
+    public Task<bool?> AskAsync(string caption, string question) => InvokeOnPipelineThread(() => cmdlet.Ask(caption, question));
 
     public Task<SecureString?> PromptForSecretAsync(string question) => InvokeOnPipelineThread(() => cmdlet.PromptForSecret(question));
 

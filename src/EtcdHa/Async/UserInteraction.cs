@@ -31,7 +31,7 @@ internal static class UserInteraction
     }
 
     // ShouldContinue would make Yes the default answer.
-    public static bool Ask(this PSCmdlet cmdlet, string caption, string question)
+    public static bool? Ask(this PSCmdlet cmdlet, string caption, string question)
     {
         // If the console's input is redirected, the prompt would take the next line of a script as its answer.
         bool readsScript = cmdlet.Host?.Name == "ConsoleHost" && Console.IsInputRedirected;
@@ -40,7 +40,7 @@ internal static class UserInteraction
         bool isUnattended = readsScript || skipsPrompts;
         if (isUnattended || cmdlet.IsWhatIf() || cmdlet.Host?.UI is not { } user)
         {
-            return false;
+            return null;
         }
 
         try
@@ -49,7 +49,7 @@ internal static class UserInteraction
         }
         catch (Exception e) when (MeansNoPrompt(e))
         {
-            return false;
+            return null;
         }
     }
 

@@ -25,6 +25,9 @@ internal sealed class RecordingHost : PSHost
 
     public IReadOnlyList<string> Questions => _ui.Questions;
 
+    /// <summary>Answers the questions with such a caption with Yes. All others get their default answer.</summary>
+    public void Confirm(Func<string, bool> caption) => _ui.Confirms = caption;
+
     public IReadOnlyList<string> Lines => _ui.Lines;
 
     public IReadOnlyList<string> Warnings => _ui.Warnings;
@@ -64,12 +67,14 @@ internal sealed class RecordingHost : PSHost
 
         public List<string> SecretQuestions { get; } = [];
 
+        public Func<string, bool> Confirms { get; set; } = _ => false;
+
         public override PSHostRawUserInterface? RawUI => null;
 
         public override int PromptForChoice(string caption, string message, Collection<ChoiceDescription> choices, int defaultChoice)
         {
             Questions.Add($"{caption}: {message}");
-            return defaultChoice;
+            return Confirms(caption) ? 0 : defaultChoice;
         }
 
         public override Dictionary<string, PSObject> Prompt(string caption, string message, Collection<FieldDescription> descriptions) =>

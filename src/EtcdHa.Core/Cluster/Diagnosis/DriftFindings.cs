@@ -1,5 +1,7 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Steps;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -23,10 +25,10 @@ internal static class DriftFindings
 
         if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
         {
-            return OfSoftware(advice);
+            return [.. OfSchedules(advice), .. OfSoftware(advice)];
         }
 
-        return [.. OfCa(advice), .. OfImages(advice), .. OfFiles(advice), .. OfPlan(advice), .. OfSoftware(advice)];
+        return [.. OfCa(advice), .. OfImages(advice), .. OfSchedules(advice), .. OfFiles(advice), .. OfPlan(advice), .. OfSoftware(advice)];
     }
 
     // A member that is down because of its CA or its image already has a finding.
@@ -41,14 +43,92 @@ internal static class DriftFindings
     {
         string desired = EtcdImage.For(advice.Facts.Topology);
 
-        // After an upgrade from another workstation, the topology is outdated. That has its own finding.
-        return from host in HealthyHosts(advice.Facts)
-               let isNewer = EtcdImage.VersionIn(desired) is { } version && host.Version > version
-               where host.Image is { } image && !EtcdImage.AreSame(image, desired) && !isNewer
-               select advice.Finding(
-                   ImageDiffers, Warning, host.Member.Name, $"the manifest uses the image {host.Image} instead of {desired}",
-                   Reconcile(advice));
+        InspectedHost[] hosts = [.. HealthyHosts(advice.Facts).Where(host => host.Image is not null)];
+        HostClaim<InspectedHost, string?>? usual = advice.Facts.Claim(hosts, host => host.Image);
+        foreach (InspectedHost host in hosts.Where(host => !EtcdImage.AreSame(host.Image!, desired)))
+        {
+            bool isNewer = EtcdImage.VersionIn(desired) is { } version && host.Version > version;
+            bool isOdd = usual is { IsUndisputed: false } || host.Image != usual!.Value;
+            string evidence = $"the manifest uses the image {TerminalText.Line(host.Image!)} instead of {desired}";
+            if (isOdd)
+            {
+                yield return advice.Finding(ImageDiffers, Warning, host.Member.Name, evidence, ForOddImage(advice, host, isNewer));
+            }
+            else if (!isNewer)
+            {
+                // After an upgrade from another workstation, the topology is outdated. That has its own finding.
+                yield return advice.Finding(ImageDiffers, Warning, host.Member.Name, evidence, Reconcile(advice));
+            }
+        }
     }
+
+    // A refresh ignores the image of a single host, and an installation refuses to downgrade it.
+    private static Proposal[] ForOddImage(Advice advice, InspectedHost host, bool isNewer)
+    {
+        if (!isNewer)
+        {
+            return [FindCause(host), Install(advice)];
+        }
+
+        string image = EtcdImage.For(advice.Facts.Topology);
+        return
+        [
+            FindCause(host),
+            advice.Commands.OnCluster("Upgrade the other members too.", "Update-EtcdCluster", ClusterOperation.Upgrade)
+                .With("EtcdVersion", $"{host.Version}").If(EtcdActionCondition.ChangedElsewhere, $"{host.Member} was upgraded on purpose"),
+            Proposals.Manual($"Set the image in {MemberSteps.ManifestPath} on {host.Member} to {image}.", host.Member)
+                .If(EtcdActionCondition.ChangeIsUnwanted, "the change is not wanted"),
+        ];
+    }
+
+    // If most hosts differ, the topology is outdated or not applied yet. A missing timer has its own finding.
+    private static IEnumerable<EtcdFinding> OfSchedules(Advice advice)
+    {
+        ClusterFacts facts = advice.Facts;
+        EtcdBackupScheduleSettings? desired = facts.Topology.BackupSchedule;
+        if (facts.Claim(facts.Members, host => host.AppliedSettings.Schedule) is not { } usual)
+        {
+            yield break;
+        }
+
+        foreach (InspectedHost host in usual.IsMajority ? usual.Others : usual.IsUndisputed ? [] : facts.Members)
+        {
+            if (host.AppliedSettings.Schedule is { } own && own != desired)
+            {
+                string evidence = "the backup schedule differs from the topology and from other hosts"
+                    + (own.Copy is { } copy && copy != desired?.Copy ? $". It copies the backups {TopologyGrants.Describe(copy)}" : "");
+                Proposal overwrite = Overwrite(advice, host.Member, own).When(usual.Value == desired || !usual.IsMajority)
+                    .If(EtcdActionCondition.ChangeIsUnwanted, $"the schedule of {host.Member} is not wanted");
+                yield return advice.Finding(HostsDiffer, Warning, host.Member.Name, evidence, FindCause(host), overwrite);
+            }
+        }
+    }
+
+    private static Proposal Overwrite(Advice advice, EtcdMember member, EtcdBackupScheduleSettings own)
+    {
+        if (advice.Facts.Topology.BackupSchedule is not { } desired)
+        {
+            return Proposals.OnMembers("Remove its timer.", "Unregister-EtcdBackupSchedule", new(ClusterOperation.Auxiliary, [member]));
+        }
+
+        bool isEncrypted = own.Copy?.EncryptionCertificate is not null;
+        var edit = new BackupScheduleEdit
+        {
+            CopyCommand = desired.Copy is null && own.Copy is not null ? "" : null,
+            EncryptionCertificate = desired.Copy is { EncryptionCertificate: null } && isEncrypted ? "" : null,
+        };
+        Proposal register = advice.Commands.ScheduleBackups("Install the topology's schedule on all hosts.");
+        register = register with { Request = register.Request! with { ScheduleEdit = edit } };
+        return edit switch
+        {
+            { CopyCommand: "" } => register.With("CopyCommand", ""),
+            { EncryptionCertificate: "" } => register.With("EncryptionCertificatePath", ""),
+            _ => register,
+        };
+    }
+
+    private static Proposal FindCause(InspectedHost host) => Proposals.Manual(
+        $"Find out who has changed the host of {host.Member}. If it was nobody in your team, see about_EtcdHa_BreakIn.", host.Member);
 
     private static IEnumerable<EtcdFinding> OfFiles(Advice advice)
     {
@@ -88,12 +168,15 @@ internal static class DriftFindings
     private static Proposal[] Reconcile(Advice advice)
     {
         Proposal refresh = advice.Commands.Refresh().If(EtcdActionCondition.ChangedElsewhere, "the hosts were changed on purpose");
-        Proposal install = advice.Commands.InstallManifest(advice.Facts.Topology.Members).When(advice.Facts.IsComplete) with
+        Proposal install = Install(advice);
+        return advice.IsAllowed(install) ? [refresh, install] : [refresh];
+    }
+
+    private static Proposal Install(Advice advice)
+        => advice.Commands.InstallManifest(advice.Facts.Topology.Members).When(advice.Facts.IsComplete) with
         {
             Description = "Apply the topology to the hosts.",
         };
-        return advice.IsAllowed(install) ? [refresh, install] : [refresh];
-    }
 
     private static IEnumerable<EtcdFinding> Difference(
         Advice advice, string what, IEnumerable<InspectedHost> hosts, Func<InspectedHost, string?> valueOf, Proposal proposal)
@@ -103,7 +186,10 @@ internal static class DriftFindings
         if (groups.Length > 1)
         {
             string values = string.Join("; ", groups.Select(group => $"{group.Key} on {Proposals.Names(group)}"));
-            yield return advice.Finding(HostsDiffer, Warning, null, $"{what} differs between hosts: {values}", proposal);
+            string? odd = advice.Facts.Claim(hosts.Where(h => valueOf(h) is not null), valueOf) is { IsMajority: true, Others: [var one] }
+                ? one.Member.Name
+                : null;
+            yield return advice.Finding(HostsDiffer, Warning, odd, $"{what} differs between hosts: {values}", proposal);
         }
     }
 }

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -9,6 +10,8 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Finds unfinished operations, and the commands that finish them. <see cref="UnfinishedRestore"/> does so for restores.</summary>
 internal static class UnfinishedFindings
 {
+    private const string Started = "you or a colleague started this change";
+
     public static IEnumerable<EtcdFinding> OfMemberChange(Advice advice)
     {
         ClusterFacts cluster = advice.Facts;
@@ -22,7 +25,10 @@ internal static class UnfinishedFindings
                where finish is not null && advice.IsAllowed(finish)
                select advice.Finding(
                    MemberChangeUnfinished, Warning, null, $"a membership change is unfinished: {recorded}",
-                   finish with { Description = "Finish the membership change." });
+                   IfStarted(advice, finish with { Description = "Finish the membership change." }, NewNames(recorded)));
+
+        // A repair in place or a removal takes nothing from the record that the member list does not show.
+        static MemberChangeRecord? NewNames(MemberChangeRecord record) => (record.Address ?? record.NewName) is null ? null : record;
     }
 
     /// <summary>Returns null if no migration is unfinished.</summary>
@@ -58,7 +64,7 @@ internal static class UnfinishedFindings
                 Arguments = [("NewMember", recorded.NewMembers.ToArray())],
                 Request = new(ClusterOperation.Migrate, old),
             };
-            move = option is null ? move : move.With(option, true);
+            move = IfStarted(advice, option is null ? move : move.With(option, true), recorded);
             return recorded.HasMoreSettings
                 ? move.After($"{description}. Add the same member settings and -KnownClient as before to the following command.")
                 : move;
@@ -76,7 +82,7 @@ internal static class UnfinishedFindings
             yield break;
         }
 
-        UpgradeRecord? recorded = records.OfType<UpgradeRecord>().FirstOrDefault();
+        UpgradeRecord? recorded = facts.MostRecorded<UpgradeRecord>(facts.Members);
         bool isDowngrade = recorded?.IsDowngrade ?? facts.Health.Any(h => h.DowngradeTarget is not null);
         string target = recorded?.Version ?? $"{(isDowngrade ? versions.Min() : versions.Max())}";
         Proposal finish = advice.Commands.OnCluster($"Finish the change to etcd {target}.", "Update-EtcdCluster", ClusterOperation.Upgrade)
@@ -85,6 +91,12 @@ internal static class UnfinishedFindings
         {
             finish = finish.With("KubernetesVersion", kubernetes);
         }
+
+        // Without a record, the target may be the version that a single member reports.
+        bool isOnlyClaim = recorded is null && MostHosts.Say(
+            facts.Health.Where(h => $"{EtcdImage.VersionOf(h.Version ?? "")}" == target), _ => true, facts.Topology.Members.Count)
+            is { IsMajority: false };
+        finish = isOnlyClaim ? finish.If(EtcdActionCondition.ChangedElsewhere, Started) : IfStarted(advice, finish, recorded);
 
         // A downgrade to an earlier patch release is not recorded as one, because it needs no -Downgrade.
         bool goesBack = isDowngrade || EtcdImage.VersionOf(target) < versions.Max();
@@ -117,6 +129,12 @@ internal static class UnfinishedFindings
                     + "Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder."));
         }
     }
+
+    // A record supplies the addresses, names and versions in a command. Unless most hosts have it, it only raises a question.
+    private static Proposal IfStarted(Advice advice, Proposal finish, OperationRecord? record)
+        => record is not null && advice.Facts.DoubtAbout(record) is { } doubt
+            ? finish.If(EtcdActionCondition.ChangedElsewhere, $"{Started} (it is {doubt})")
+            : finish;
 
     private static Proposal? FinishMemberChange(Advice advice, MemberChangeRecord change)
     {

@@ -160,8 +160,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         MemberListResponse answer = await connection.Cluster.MemberListAsync(
             new MemberListRequest { Linearizable = false }, cancellationToken: cancellation);
         return [.. answer.Members.Select(member => new EtcdClusterMember(
-            EtcdIds.Hex(member.ID), TerminalText.Line(member.Name), [.. member.PeerURLs.Select(TerminalText.Line)],
-            [.. member.ClientURLs.Select(TerminalText.Line)], member.IsLearner))];
+            EtcdIds.Hex(member.ID), TerminalText.Line(member.Name), [.. member.PeerURLs.Select(url => TerminalText.Line(url))],
+            [.. member.ClientURLs.Select(url => TerminalText.Line(url))], member.IsLearner))];
     }
 
     private async Task<T> CallAsync<T>(

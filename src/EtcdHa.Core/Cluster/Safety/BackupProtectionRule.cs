@@ -15,22 +15,28 @@ internal static class BackupProtectionRule
 
         if (desired.Copy is null)
         {
-            return Dropped(facts, _ => true, "copy their backups to other storage", "-CopyCommand");
+            return Dropped(facts, request, _ => true, "copy their backups to other storage", "-CopyCommand");
         }
 
         return desired.Copy.EncryptionCertificate is null && request.ScheduleEdit.EncryptionCertificate is not ""
             ? Dropped(
-                facts, copy => copy.EncryptionCertificate is not null, "encrypt the copies of their backups", "-EncryptionCertificatePath")
+                facts, request, copy => copy.EncryptionCertificate is not null, "encrypt the copies of their backups",
+                "-EncryptionCertificatePath")
             : null;
     }
 
     private static EtcdClusterException? Dropped(
-        ClusterFacts facts, Func<EtcdBackupCopySettings, bool> isProtected, string protection, string parameter)
+        ClusterFacts facts, ChangeRequest request, Func<EtcdBackupCopySettings, bool> isProtected, string protection, string parameter)
     {
-        string members = string.Join(", ", facts.Hosts
-            .Where(h => facts.RoleOf(h) != HostRole.Foreign && h.AppliedSettings.Schedule?.Copy is { } copy && isProtected(copy))
+        bool IsProtected(EtcdBackupScheduleSettings? schedule) => schedule?.Copy is { } copy && isProtected(copy);
+
+        // One host is enough to stop a command, but not the command that removes it.
+        string members = string.Join(", ", facts.OwnHosts
+            .Where(h => IsProtected(h.AppliedSettings.Schedule) && !(request is RemoveMemberRequest && request.IsTarget(h.Member)))
             .Select(h => h.Member));
-        return members.Length == 0 ? null
-            : new(EtcdError.BackupProtectionDropped, members, protection, parameter, facts.Refresh) { Subject = facts.Topology };
+        bool refreshHelps = facts.Claim(facts.OwnHosts.Where(h => h.Ca is not null), h => h.AppliedSettings.Schedule)
+            is not { } claim || (claim.IsUndisputed && IsProtected(claim.Value));
+        EtcdError error = refreshHelps ? EtcdError.BackupProtectionDropped : EtcdError.BackupProtectionDisputed;
+        return members.Length == 0 ? null : new(error, members, protection, parameter, facts.Refresh) { Subject = facts.Topology };
     }
 }

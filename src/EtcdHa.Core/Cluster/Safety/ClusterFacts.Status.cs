@@ -147,7 +147,7 @@ internal sealed partial record ClusterFacts
 
     /// <summary>The unfinished migration; null if there is none. A finished migration has made EtcdHa the topology's manager.</summary>
     public MigrationRecord? Migration => Topology.ManagedBy == EtcdManager.EtcdHa ? null
-        : OwnHosts.SelectMany(h => h.Operations).OfType<MigrationRecord>().FirstOrDefault();
+        : MostRecorded<MigrationRecord>(OwnHosts);
 
     /// <summary>
     /// Whether another tool manages the cluster, and etcd neither runs nor has a manifest on any of its hosts. That is how a migration

@@ -59,7 +59,7 @@ internal sealed partial record ClusterFacts(
     /// not been started yet.
     /// </summary>
     public string? ClusterId => Topology.ClusterId
-        ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
+        ?? Claim(Hosts.Where(IsOfThisBuild), h => h.ClusterId)?.Value;
 
     /// <summary>What the topology, the staging folder and the hosts' records know about the cluster.</summary>
     public ClusterIdentity Identity => Cached.Identity;
@@ -120,6 +120,21 @@ internal sealed partial record ClusterFacts(
     private Conclusions Cached => Cache.GetValue(this, facts => new(facts.FindIdentity()));
 
     public InspectedHost? HostOf(EtcdMember member) => Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
+
+    /// <inheritdoc cref="MostHosts.Say" path="/summary"/>
+    public HostClaim<InspectedHost, T>? Claim<T>(IEnumerable<InspectedHost> hosts, Func<InspectedHost, T> valueOf)
+        => MostHosts.Say(hosts, valueOf, Topology.Members.Count);
+
+    /// <summary>Returns the most common readable record of an unfinished operation; null if no host has one.</summary>
+    public T? MostRecorded<T>(IEnumerable<InspectedHost> hosts)
+        where T : OperationRecord
+        => MostHosts.Say(hosts.SelectMany(h => h.Operations).OfType<T>(), record => record.ToJson(), Topology.Members.Count)?.Hosts[0];
+
+    /// <summary>Says which hosts have a record, unless most of them have it; then returns null.</summary>
+    public string? DoubtAbout(OperationRecord record)
+        => Claim(Hosts.Where(host => host.Recorded(record.Kind)?.ToJson() == record.ToJson()), _ => true) is { IsMajority: false } claim
+            ? $"recorded only on {string.Join(", ", claim.Hosts.Select(host => host.Member))}"
+            : null;
 
     /// <summary>Returns the member list entry that has a member's peer URL; null if there is none.</summary>
     public EtcdClusterMember? EntryAt(EtcdMember member)
@@ -202,7 +217,8 @@ internal sealed partial record ClusterFacts(
     {
         string? id = ClusterId;
         ClusterRecord[] records = [.. Hosts.SelectMany(host => host.Records)];
-        string? uid = Topology.ClusterUid ?? records.FirstOrDefault(record => record.ClusterId == id)?.Uid;
+        string? uid = Topology.ClusterUid
+            ?? MostHosts.Say(records.Where(record => record.ClusterId == id), record => record.Uid, Topology.Members.Count)?.Value;
         string[] earlier = [.. records.Where(record => record.Uid == uid && record.ClusterId != id).Select(record => record.ClusterId)];
         ClusterIdentity known = ClusterIdentity.Of(
             Topology with { ClusterId = id }, Staged.Ca,

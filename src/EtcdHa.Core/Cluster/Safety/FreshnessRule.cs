@@ -35,7 +35,7 @@ internal static class FreshnessRule
             .. Ca(facts, request.Operation), .. Certificates(facts, request.Operation), .. Members(facts, request),
             .. CaKey(facts, request.Operation), .. Schedule(facts, request),
         ];
-        return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request.Operation);
+        return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request);
     }
 
     /// <summary>Returns every difference between etcd's member list and the topology; empty if the list is unknown or outdated.</summary>
@@ -58,7 +58,8 @@ internal static class FreshnessRule
     public static IEnumerable<string> FileDifferences(ClusterFacts facts) =>
     [
         .. Certificates(facts, Install), .. CaKey(facts, Install), .. Schedule(facts, new(Install, [])),
-        .. Versions(facts) is var (running, desired) && desired < running ? [OlderVersion(running, desired)] : Array.Empty<string>(),
+        .. Versions(facts, facts.Members) is var (running, desired) && desired < running && IsAgreed(facts, running)
+            ? [OlderVersion(running, desired)] : Array.Empty<string>(),
     ];
 
     private static EtcdClusterException Stale(ClusterFacts facts, string newer)
@@ -118,7 +119,7 @@ internal static class FreshnessRule
         {
             if (!host.Certificates.TryGetValue(name, out PlacedCertificate? placed)
                 || !facts.Staged.Leaves.TryGetValue((host.Member.Name, name), out PlacedCertificate? staged)
-                || !placed.Supersedes(staged, host.Ca!, facts.Topology, facts.Now))
+                || !placed.Supersedes(staged, facts.Staged.Ca!, facts.Topology, facts.Now))
             {
                 return false;
             }
@@ -158,7 +159,8 @@ internal static class FreshnessRule
         // An interrupted change has left the desired schedule on some hosts.
         EtcdBackupScheduleSettings[] timers =
             [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
-        if (timers.Length > 0 && !timers.Contains(applied) && !timers.Contains(desired))
+        bool isAgreed = facts.Claim(facts.Members, h => h.AppliedSettings.Schedule) is { IsUndisputed: true, Value: not null };
+        if (isAgreed && !timers.Contains(applied) && !timers.Contains(desired))
         {
             yield return "the hosts have a different backup schedule than the topology";
         }
@@ -192,12 +194,23 @@ internal static class FreshnessRule
     private static string? Removed(ClusterFacts facts, EtcdMember member)
         => facts.CurrentMemberList is not null && facts.EntryAt(member) is null ? $"{member} is no longer a member of the cluster" : null;
 
-    private static EtcdClusterException? OfVersion(ClusterFacts facts, ClusterOperation operation)
+    private static EtcdClusterException? OfVersion(ClusterFacts facts, ChangeRequest request)
     {
-        if (operation is not (Install or AddMember or RepairMember or ChangeMember or Restore or Migrate)
-            || Versions(facts) is not var (running, desired))
+        // A repair discards the member's data, so it is no downgrade.
+        InspectedHost[] hosts = [.. facts.Members.Where(h => request.Operation is not RepairMember || !request.IsTarget(h.Member))];
+        if (request.Operation is not (Install or AddMember or RepairMember or ChangeMember or Restore or Migrate)
+            || Versions(facts, hosts) is not var (running, desired))
         {
             return null;
+        }
+
+        // One host is enough to stop a downgrade, but a refresh would not take its version.
+        if (desired < running && !IsAgreed(facts, running))
+        {
+            string newer = string.Join(", ", hosts.Where(h => h.Version == running).Select(h => h.Member));
+            return facts.Claim(hosts, h => h.Version) is { IsMajority: true, Value: { } usual } && desired < usual
+                ? Stale(facts, OlderVersion(usual, desired))
+                : new(EtcdError.HostVersionNewer, newer, running, desired) { Subject = facts.Topology };
         }
 
         if (desired < running)
@@ -211,17 +224,21 @@ internal static class FreshnessRule
     }
 
     // Returns the newest etcd version on the hosts and the topology's version; null if they cannot be compared.
-    private static (Version Running, Version Desired)? Versions(ClusterFacts facts)
+    private static (Version Running, Version Desired)? Versions(ClusterFacts facts, IEnumerable<InspectedHost> hosts)
     {
         if (!facts.IsBootstrapped || UnfinishedRule.IsUpgrading(facts))
         {
             return null;
         }
 
-        return facts.Members.Max(h => h.Version) is { } running && EtcdImage.VersionIn(EtcdImage.For(facts.Topology)) is { } desired
+        return hosts.Max(h => h.Version) is { } running && EtcdImage.VersionIn(EtcdImage.For(facts.Topology)) is { } desired
             ? (running, desired)
             : null;
     }
+
+    private static bool IsAgreed(ClusterFacts facts, Version version)
+        => facts.Claim(facts.Members.Where(h => h.Version is not null), h => h.Version) is { IsUndisputed: true } claim
+            && claim.Value == version;
 
     private static string OlderVersion(Version running, Version desired)
         => $"the members run etcd {running}, but the topology specifies etcd {desired}";

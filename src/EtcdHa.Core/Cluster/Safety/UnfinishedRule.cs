@@ -144,7 +144,11 @@ internal static class UnfinishedRule
     }
 
     private static string? Recorded(ClusterFacts facts, OperationKind kind)
-        => facts.Members.Select(h => h.Recorded(kind)?.ToString()).FirstOrDefault(command => command is not null);
+    {
+        OperationRecord? record = facts.Claim(facts.Members.Where(h => h.Recorded(kind) is not null), h => $"{h.Recorded(kind)}")
+            ?.Hosts[0].Recorded(kind);
+        return record is not null && facts.DoubtAbout(record) is { } doubt ? $"{record}; {doubt}" : record?.ToString();
+    }
 
     /// <param name="hint">A sentence about a switch that overrides the refusal, followed by a space.</param>
     private static EtcdClusterException Unfinished(ClusterFacts facts, string operation, OperationKind kind, string hint = "")

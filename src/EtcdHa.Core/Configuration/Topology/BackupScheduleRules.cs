@@ -17,10 +17,6 @@ internal static partial class BackupScheduleRules
 
     public static bool IsValid(EtcdBackupScheduleSettings schedule) => Problem(schedule) is null;
 
-    /// <summary>Chooses among the hosts' schedules the one that protects the backups best; null if no host has a schedule.</summary>
-    public static EtcdBackupScheduleSettings? Safest(IEnumerable<EtcdBackupScheduleSettings?> schedules)
-        => schedules.MaxBy(s => (s?.Copy?.EncryptionCertificate is not null, s?.Copy is not null, s?.KeepLast));
-
     /// <summary>A null schedule is valid.</summary>
     /// <exception cref="EtcdTopologyException"><c>BackupScheduleInvalid</c>, <c>BackupSettingInvalid</c>,
     /// <c>BackupCommandContainsSecret</c>, <c>RecipientCertificateInvalid</c>.</exception>

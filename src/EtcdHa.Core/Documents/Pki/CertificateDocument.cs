@@ -29,7 +29,7 @@ internal sealed class CertificateDocument
         Sha256 = Sha256Sum.Of(der);
         SubjectName = certificate.SubjectName.RawData;
         Subject = TerminalText.Line(certificate.SubjectName.Name);
-        CommonName = TerminalText.Line(CommonNameOf(certificate.SubjectName));
+        CommonName = CommonNameOf(certificate.SubjectName) is { } name ? TerminalText.Line(name) : null;
         IssuerName = certificate.IssuerName.RawData;
         Issuer = TerminalText.Line(certificate.IssuerName.Name);
         SerialNumber = Convert.ToHexString(certificate.SerialNumberBytes.Span).ToLowerInvariant();
@@ -149,6 +149,18 @@ internal sealed class CertificateDocument
 
     /// <summary>Returns null if the CA is the signer. Checks the issuer name and the signature, but not the validity period.</summary>
     public string? WhyNotSignedBy(CertificateDocument ca) => _signatureChecks.GetOrAdd(ca.Sha256, _ => CheckSignature(ca));
+
+    /// <summary>Verifies a signature of <c>openssl dgst -sha256 -sign</c> with this certificate's key.</summary>
+    public bool HasSigned(byte[] data, byte[] signature)
+    {
+        using AsymmetricAlgorithm? key = PublicKey();
+        return key switch
+        {
+            RSA rsa => rsa.VerifyData(data, signature, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1),
+            ECDsa ecdsa => ecdsa.VerifyData(data, signature, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence),
+            _ => false,
+        };
+    }
 
     private string? CheckSignature(CertificateDocument ca)
     {

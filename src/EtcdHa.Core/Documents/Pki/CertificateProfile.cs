@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Documents.Pki;
 
@@ -47,10 +48,19 @@ internal sealed record CertificateProfile(
     /// <summary>This file stays on the workstation.</summary>
     public string RequestFile => Name + ".csr";
 
+    /// <summary>Describes the names that <see cref="Renewing"/> would take from a certificate, and that this profile lacks.</summary>
+    public IEnumerable<string> NamesAddedBy(CertificateDocument old)
+    {
+        string subject = new X500DistinguishedName(old.SubjectName).Name;
+        IEnumerable<string> sans = ServerAuth ? [] : old.Extensions.AlternativeNames.Except(AlternativeNames).Select(n => $"the SAN {n}");
+        return subject == new X500DistinguishedName(DistinguishedName.Of(this)).Name ? sans : sans.Prepend($"the subject {subject}");
+    }
+
     /// <summary>
     /// Returns the profile for renewing a certificate. The new certificate keeps the subject, and does not get optional SANs that the old
     /// one lacks. A client certificate keeps its SANs, because a topology cannot list them.
     /// </summary>
+    /// <param name="old">From the staging folder. A host could present any certificate as its own.</param>
     public CertificateProfile Renewing(CertificateDocument old)
     {
         IReadOnlyList<AlternativeName> had = old.Extensions.AlternativeNames;

@@ -21,7 +21,9 @@ internal sealed record EncryptionKey(string Provider, string Name)
         }
 
         string prefix = Encoding.UTF8.GetString(value[..Math.Min(value.Length, MaxPrefixLength)]);
-        return prefix.Split(':', 6) is [_, _, var provider, _, var name, _] ? new(TerminalText.Line(provider), TerminalText.Line(name)) : null;
+        return prefix.Split(':', 6) is [_, _, var provider, _, var name, _]
+            ? new(TerminalText.Line(provider), TerminalText.Line(name))
+            : null;
     }
 
     public override string ToString() => $"{Name} ({Provider})";

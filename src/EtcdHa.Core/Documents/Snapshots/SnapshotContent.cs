@@ -135,8 +135,8 @@ internal sealed class SnapshotContent
                 Member member = JsonSerializer.Deserialize<Member>(value, AnyCase) ?? throw new JsonException();
                 _members.Add(new(name, TerminalText.Line(member.Name ?? ""))
                 {
-                    PeerUrls = [.. member.PeerUrls?.OfType<string>().Select(TerminalText.Line) ?? []],
-                    ClientUrls = [.. member.ClientUrls?.OfType<string>().Select(TerminalText.Line) ?? []],
+                    PeerUrls = [.. member.PeerUrls?.OfType<string>().Select(url => TerminalText.Line(url)) ?? []],
+                    ClientUrls = [.. member.ClientUrls?.OfType<string>().Select(url => TerminalText.Line(url)) ?? []],
                     IsLearner = member.IsLearner,
                 });
                 break;

@@ -15,8 +15,7 @@ internal static class ManifestImport
     private const string InitialCluster = "initial-cluster";
     private const string ListenPeerUrls = "listen-peer-urls";
 
-    /// <param name="members">All members. A bootstrap setting, such as initial-cluster-token, comes from the first member that has
-    /// it.</param>
+    /// <param name="members">All members. The image and the initial-cluster-token are the most common ones.</param>
     /// <exception cref="EtcdTopologyException"><c>KubeadmConfigValueUnsupported</c> and other errors of <see cref="KubeadmConfigImport"/>:
     /// the cluster has settings that a topology cannot express.</exception>
     public static ValidatedTopology Read(IReadOnlyList<ObservedMember> members, ObservedSettings settings)
@@ -24,17 +23,18 @@ internal static class ManifestImport
         ObservedPod[] pods =
             [.. members.Select(m => ObservedPod.Read(m.Manifest) ?? throw Unrepresentable(m, "manifest", "", "a pod that runs etcd"))];
         Dictionary<string, EtcdPod> manifests = members.ToDictionary(m => m.Name, m => EtcdPod.Parse(m.Manifest)!);
-        (string repository, string name, string tag, string? digest) = ImageOf(members[0], pods[0], settings);
+        int model = MostHosts.Say(Enumerable.Range(0, members.Count), i => pods[i].Image, members.Count)!.Hosts[0];
+        (string repository, string name, string tag, string? digest) = ImageOf(members[model], pods[model], settings);
         (string Name, string Url)[] peers = InitialPeers(members, pods, settings);
         EtcdPatch mounts = ManifestPatches.MountsOf(manifests.Values);
         string[] canonical = [.. members.Select(m => YamlJson.Write(EtcdPod.JsonOf(m.Manifest)))];
         string[] sharedSans =
             [.. members.Select(m => m.ServerCertSans.Intersect(m.PeerCertSans)).Aggregate((all, own) => all.Intersect(own))];
         MemberImport[] imports = [.. members.Zip(pods, (member, pod) => new MemberImport(member, pod, peers, sharedSans))];
-        string? token = imports.Select(import => import.Token).FirstOrDefault(t => t is not null);
+        string? token = MostHosts.Say(imports.Where(import => import.Token is not null), import => import.Token, members.Count)?.Value;
 
         ValidatedTopology best = BestCandidate(Versions(tag, settings), CandidateFor, settings).Topology;
-        EtcdTopology result = WithAbsentMembers(best.Topology with { Patches = [] }, members[0].Name, settings);
+        EtcdTopology result = WithAbsentMembers(best.Topology with { Patches = [] }, members[model].Name, settings);
         if (name != EtcdImage.DefaultName || digest is not null)
         {
             result = EtcdImage.With(result, $"{repository}/{name}:{tag}{(digest is null ? "" : "@" + digest)}");
@@ -52,7 +52,7 @@ internal static class ManifestImport
             {
                 ImageRepository = repository.Unless(release.ImageRepository(version.Patch)),
                 ImageTag = isDefaultTag ? null : tag,
-                HealthCheckTimeout = pods[0].HealthCheckTimeout,
+                HealthCheckTimeout = pods[model].HealthCheckTimeout,
             };
             ValidatedTopology topology = KubeadmConfigImport.Join(
                 [.. imports.Select(import => new KubeadmConfigFile(import.Member.Source, import.Config(common, token), []))],

@@ -14,7 +14,8 @@ internal static class ManifestDrift
         string[] old = [.. found.FlagLines(BootstrapFlags.Includes)];
         string[] now = [.. desired.FlagLines(BootstrapFlags.Includes)];
         IEnumerable<string> flags = old.Except(now).Select(flag => $"- {flag}").Concat(now.Except(old).Select(flag => $"+ {flag}"));
-        return (string.Concat(flags.Select(line => Redaction.Line(line.ReplaceLineEndings(" ")) + "\n")) + OfOutline(found, desired)).TrimEnd('\n');
+        string lines = string.Concat(flags.Select(line => Redaction.Line(line.ReplaceLineEndings(" ")) + "\n"));
+        return (lines + OfOutline(found, desired)).TrimEnd('\n');
     }
 
     /// <summary>Returns the differences apart from etcd's flags and image, as a unified diff; empty if there are none.</summary>

@@ -75,6 +75,7 @@ internal sealed class BackupInspector(ClusterContext context)
     public async Task<BackupHostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
         var found = new BackupHostFiles();
+        ConcurrentBag<string> cas = [];
         RunEvents warningEvents = context.Events with
         {
             HostFailed = (member, error) => context.Events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
@@ -88,7 +89,7 @@ internal sealed class BackupInspector(ClusterContext context)
             found.Answers.Add((member, answer));
             if (answer.Of(texts).TryGetValue(caPath, out string? ca))
             {
-                found.Ca = ca;
+                cas.Add(ca);
             }
 
             if (answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))
@@ -101,6 +102,11 @@ internal sealed class BackupInspector(ClusterContext context)
                 }
             }
         }, cancellationToken);
+
+        // A restore trusts the CAs in a backup.
+        var claim = MostHosts.Say(cas, ca => ca, context.Topology.Members.Count);
+        found.Ca = claim is { IsMajority: true } ? claim.Value
+            : context.Staging.Files.ReadText(context.Staging.CaCertificatePath) ?? (claim is { IsUndisputed: true } ? claim.Value : null);
         return found;
     }
 }

@@ -135,8 +135,8 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Adds the hosts' schedule to a topology that has none, for example because another operator registered the schedule. A host that does
-    /// not answer is skipped. The topology is unchanged if no host has a schedule.
+    /// Adds the schedule that most hosts have to a topology that has none, for example because another operator registered it. A
+    /// schedule with a copy command is only reported, because a new command needs the confirmation of a refresh.
     /// </summary>
     public async Task<EtcdTopology> AdoptAsync(EtcdTopology current, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -147,9 +147,19 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         ScheduledBackups?[] found = await Task.WhenAll(
             members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTimeout, cancellationToken)));
-        EtcdBackupScheduleSettings? schedule =
-            BackupScheduleRules.Safest(found.Where(host => host?.IsEnabled == true).Select(host => host!.Settings));
-        return schedule is null ? current : Record(current, schedule);
+        var claim = MostHosts.Say(found.OfType<ScheduledBackups>(), host => host.IsEnabled ? host.Settings : null, current.Members.Count);
+        if (claim is { IsMajority: true, Value: { Copy: null } schedule })
+        {
+            return Record(current, schedule);
+        }
+
+        if (claim is { IsUndisputed: true, Value: not null })
+        {
+            context.Events.Warning("The hosts have a backup schedule that the topology lacks, so no backup timer was installed or changed. "
+                + $"To confirm the schedule, run: {CommandText.Refresh(current, context.StagingPath)}");
+        }
+
+        return current;
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
@@ -108,15 +109,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>Copies the CA certificate from the hosts to the staging folder. The rotation does not need the CA's key.</summary>
+    /// <summary>Copies the CAs that most hosts trust to the staging folder. The rotation does not need the CA's key.</summary>
     public async Task FetchCaAsync(CancellationToken cancellationToken)
     {
         var trusted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await ForEachAsync(
             async (member, session, token) => trusted[member.Name] = await RotationFiles.ReadAsync(session, _files.MemberCaPath, token),
             cancellationToken);
-        string cas = string.Concat(context.Topology.Members.SelectMany(m => Pem.Certificates(trusted[m.Name]))
-            .Select(der => Pem.Write(Pem.Certificate, der)).Distinct());
+        IReadOnlyList<EtcdMember> members = context.Topology.Members;
+        string cas = string.Concat(members.SelectMany(CasOf).Distinct()
+            .Where(ca => MostHosts.Say(members, m => CasOf(m).Contains(ca), members.Count) is { IsMajority: true, Value: true }));
         if (cas.Length > 0)
         {
             context.Events.Warning(
@@ -124,6 +126,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 + "continue without the old CA's private key. The members' current certificates stay valid until they expire.");
             _folder.Files.WriteText(_folder.CaCertificatePath, cas);
         }
+
+        IEnumerable<string> CasOf(EtcdMember m) => Pem.Certificates(trusted[m.Name]).Select(der => Pem.Write(Pem.Certificate, der));
     }
 
     public Task RecordAsync(CancellationToken cancellationToken)
@@ -319,7 +323,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     private async Task RequireKnownCasAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
-        if (!await _files.TrustsOnlyKnownCasAsync(session, _files.MemberCaPath, cancellationToken))
+        // The abandoned rotation may have reached only a few hosts.
+        bool abandons = context.Guard is { Request.MayAbandonRotation: true };
+        if (!abandons && !await _files.TrustsOnlyKnownCasAsync(session, _files.MemberCaPath, cancellationToken))
         {
             throw new EtcdHostException(EtcdError.HostCaMismatch, session.HostName, _files.MemberCaPath) { Subject = member };
         }

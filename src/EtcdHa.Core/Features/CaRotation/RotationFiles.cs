@@ -47,8 +47,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     }
 
     /// <summary>
-    /// Compares the host's CA certificate and key with the staged ones. The key is compared only on the caKeyHost or, if the topology has
-    /// none, on every host that already has a key.
+    /// Compares the host's CA certificate and key with the staged ones. The key is compared only on the caKeyHost. A key
+    /// file on another host gives that host no right to the new key.
     /// </summary>
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(
         EtcdMember member, HostSession session, CancellationToken cancellationToken)
@@ -61,8 +61,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         ];
         FileStep[] steps = [.. MemberSteps.RootFiles(topology.CertificatesDirectory, files, keepsAccess: true)];
         HostState state = await session.ObserveAsync(steps, cancellationToken);
-        IEnumerable<FileStep> desired = steps.Where(s => !StagedFile.IsKeyPath(s.Path)
-            || (topology.CaKeyHost is null ? state.Paths[s.Path].Kind == PathKind.File : topology.HoldsCaKey(member)));
+        IEnumerable<FileStep> desired = steps.Where(s => !StagedFile.IsKeyPath(s.Path) || topology.HoldsCaKey(member));
         return (state, StepComparer.Compare([.. desired], state));
     }
 

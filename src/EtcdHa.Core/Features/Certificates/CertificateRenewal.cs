@@ -238,7 +238,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         StageTopology(renewal.Member);
         if (renewal.Source == RenewalSource.Ca)
         {
-            await new StagedCertificates(_folder, context.Topology, renewal.Member, context.Clock.GetUtcNow()) { Renewed = renewal.Current }
+            await new StagedCertificates(_folder, context.Topology, renewal.Member, context.Clock.GetUtcNow()) { Renewed = renewal.Models }
                 .RenewAsync(renewal.Names, cancellationToken);
         }
     }

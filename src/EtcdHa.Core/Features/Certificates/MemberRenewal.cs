@@ -22,8 +22,8 @@ internal sealed record MemberRenewal(
     /// <summary>Whether both ports present a certificate that has not expired. Otherwise, a rollback would not help.</summary>
     public bool IsWorthRestoring => IsEtcdRunning && Files.Count(file => file.ServedSerialNumber is not null && file.DaysLeft >= 0) == 2;
 
-    /// <summary>The readable certificates on the host, by name. Their replacements keep their subjects and SANs.</summary>
-    public IReadOnlyDictionary<string, CertificateDocument> Current { get; init; } = new Dictionary<string, CertificateDocument>();
+    /// <summary>The staged certificates, by name. Their replacements keep their subjects and SANs.</summary>
+    public IReadOnlyDictionary<string, CertificateDocument> Models { get; init; } = new Dictionary<string, CertificateDocument>();
 }
 
 /// <summary>The source of a member's new certificates.</summary>

@@ -90,18 +90,47 @@ internal sealed class RenewalInspector(ClusterContext context)
         }
 
         WarnAboutDroppedSans(member, files, desired);
-        return new MemberRenewal(member, desired, files, seen.IsEtcdRunning)
-        {
-            Source = source,
 
-            // A certificate of another CA, or of another member, is not a model for the new one.
-            Current = files.Where(f => f.CaSha256 is not null && IsOfMember(member, f))
-                .ToDictionary(f => f.Name, f => CertificateDocument.TryRead(seen.Pems[f.Path], out _)!),
-        };
+        // A certificate from before a rename or a move is not a model for the new one.
+        Dictionary<string, CertificateDocument> models = KubeadmCertificates.LeafNames.Select(name => (name, staged: Staged(member, name)))
+            .Where(leaf => leaf.staged is not null && IsOfMember(member, leaf.name, leaf.staged))
+            .ToDictionary(leaf => leaf.name, leaf => leaf.staged!);
+        foreach (EtcdCertificateStatus file in files.Where(f => source == RenewalSource.Ca && desired.Contains(f.Name)))
+        {
+            if (file.CaSha256 is not null && CertificateDocument.TryRead(seen.Pems[file.Path], out _) is { } found
+                && IsOfMember(member, file.Name, found))
+            {
+                CheckNames(member, file.Name, found, models.GetValueOrDefault(file.Name), ca);
+            }
+        }
+
+        return new MemberRenewal(member, desired, files, seen.IsEtcdRunning) { Source = source, Models = models };
     }
 
-    private bool IsOfMember(EtcdMember member, EtcdCertificateStatus file) => !Serving.Contains(file.Name)
-        || file.SubjectAlternativeName.Intersect([member.Address, member.DnsName, member.ClientHost(context.Topology)]).Any();
+    private bool IsOfMember(EtcdMember member, string name, CertificateDocument certificate) => !Serving.Contains(name)
+        || certificate.Extensions.AlternativeNames.Select(san => san.Value)
+            .Intersect([member.Address, member.DnsName, member.ClientHost(context.Topology)]).Any();
+
+    // The names on the host are never signed, but dropping them can lock a client out: etcd takes the user from the common name.
+    private void CheckNames(EtcdMember member, string name, CertificateDocument found, CertificateDocument? model, StagedCa.Pair ca)
+    {
+        CertificateProfile profile = KubeadmCertificates.LeafOf(context.Topology, member, name);
+        string dropped = string.Join(" and ", profile.NamesAddedBy(found).Except(model is null ? [] : profile.NamesAddedBy(model)));
+        if (dropped.Length == 0)
+        {
+            return;
+        }
+
+        string refresh = CommandText.Refresh(context.Topology, context.StagingPath);
+        bool isGenuine = CertificateDocument.ReadAll(ca.CertificatePem).Any(own => own is not null && found.WhyNotSignedBy(own) is null);
+        if (model is null && isGenuine && found.CommonName != profile.CommonName)
+        {
+            throw new EtcdCertificateException(EtcdError.RenewalNamesUnconfirmed, member, name, dropped, refresh) { Subject = member };
+        }
+
+        context.Log.Warning($"{member}: the new {name} will not have {TerminalText.Line(dropped)}, which only the host's file has. "
+            + (isGenuine ? $"To keep that, confirm it with: {refresh}" : "The CA has not signed that file. See about_EtcdHa_BreakIn."));
+    }
 
     private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings
         .Any(f => f.State is not (EtcdCertificateState.CaExpiresFirst or EtcdCertificateState.MultipleCas));

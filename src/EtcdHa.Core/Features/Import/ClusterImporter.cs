@@ -21,6 +21,9 @@ internal sealed record ImportedCluster(
 {
     /// <summary>The record for the staging folder, if the old topology was the only evidence of a later timeline; otherwise null.</summary>
     public ClusterRecord? Record { get; init; }
+
+    /// <summary>The changes that a refresh has left out, because the operator has not confirmed them.</summary>
+    public IReadOnlyList<RefreshQuestion> Declined { get; init; } = [];
 }
 
 /// <summary>
@@ -97,13 +100,11 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         return unlisted.Length == 0 ? topology : topology.WithControlPlaneHosts(unlisted);
     }
 
-    protected ImportedCluster Result(EtcdTopology topology, string ca, FoundMember[] members, ObservedHost[] hosts)
+    protected ImportedCluster Result(EtcdTopology topology, ImportedCertificates found, ObservedHost[] hosts)
     {
-        ImportedCertificates found = new(
-            ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates));
         string[] unsupported =
         [
-            .. found.MemberCertificates.Values.SelectMany(files => files).Prepend(new(KubeadmCertificates.CaName, ca))
+            .. found.MemberCertificates.Values.SelectMany(files => files).Prepend(new(KubeadmCertificates.CaName, found.CaPem))
                 .SelectMany(file => GoCertificateRules.NamedProblems(file.Key, file.Value)).Distinct(),
         ];
         if (unsupported.Length > 0)
@@ -134,10 +135,24 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         => hosts.Any(h => h.Records.Any(record => record.ClusterId == id)) ? []
             : [.. (await Survey.QueryRunningAsync(queried, Survey.ReadUidAsync, cancellationToken)).Values.Select(key => key.Uid)];
 
-    // Copies of the key on other hosts are reported later, as drift.
-    protected static string CaKeyHostOf(FoundMember[] members, string? preferred)
-        => members.Where(m => m.Host?.AppliedSettings.HasCaKey == true).OrderBy(m => m.Entry.Name != preferred).FirstOrDefault()?.Entry.Name
-            ?? EtcdTopology.NoCaKeyHost;
+    /// <summary>Checks that a host has the CA's private key, and not just a file with its name.</summary>
+    protected async Task<bool> HasCaKeyAsync(ObservedHost? host, string ca, CancellationToken cancellationToken)
+    {
+        if (host is not { AppliedSettings.HasCaKey: true })
+        {
+            return false;
+        }
+
+        HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
+        bool? isKey = await session.QueryAsync(PlacedKey.IsKeyOfQuery(host.CaKeyPath, ca), cancellationToken);
+        if (isKey != true)
+        {
+            Warnings.Add($"{host.HostName} is not the caKeyHost, because {TerminalText.Line(host.CaKeyPath)} "
+                + (isKey is null ? "cannot be checked without openssl." : "is not the CA's key."));
+        }
+
+        return isKey == true;
+    }
 
     protected static string? Sha256Of(string? ca) => ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256;
 

@@ -24,6 +24,10 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     /// <summary>Whether the operator states that the cluster has no members besides those that the refresh finds.</summary>
     public bool ConfirmsMemberList { get; init; }
 
+    /// <summary>Asks the operator about changes that have one source. By default, none is confirmed.</summary>
+    public Func<IReadOnlyList<RefreshQuestion>, Task<bool>> Confirm { get; init; } = _ => Task.FromResult(false);
+
+    /// <exception cref="EtcdClusterException"><c>RefreshUnconfirmed</c>: the members, the cluster ID or the CA were declined.</exception>
     public override async Task<ImportedCluster?> ObserveAsync(CancellationToken cancellationToken)
     {
         EtcdTopology? staged = TopologyStore.FindStaged(Context.StagingPath);
@@ -53,27 +57,20 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         ];
         EtcdClusterMember[] entries = [.. members.Select(m => m.Entry)];
 
-        EtcdMember[] current = [.. members.Select(m => Member(m, entries))];
-        ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>().OrderBy(h => h.ClusterId is null)];
-        string ca = MostCommon(own.Select(h => h.Ca)) ?? throw NotFound();
-        ObservedHost[] configured = [.. own.Where(h => h.Name is not null)];
-        string? holder = CaKeyHostAmong(current, isStagedOwn ? staged : null);
-        bool hasLostCaKey = members.Any(m => m.Entry.Name == holder && m.Host is { Ca: not null, AppliedSettings.HasCaKey: false });
-        EtcdTopology topology = Given with
+        EtcdTopology found = Given with
         {
             ClusterId = cluster.Id,
-            ClusterUid = known.Uid,
+            ClusterUid = cluster.Uid ?? known.Uid,
             IsMemberListGuessed = Given.IsMemberListGuessed && !ConfirmsMemberList && !(isFromEtcd && agreed.Count > 1),
-            CaKeyHost = hasLostCaKey ? CaKeyHostOf(members, preferred: null) : holder,
-            BackupSchedule = BackupScheduleRules.Safest(own.Select(h => h.AppliedSettings.Schedule)) ?? Given.BackupSchedule,
-            InitialClusterToken = configured.Length == 0 ? stale.InitialClusterToken
-                : MostCommon(configured.Select(h => h.Settings[MemberArguments.InitialClusterToken])),
-            IsTokenGenerated = configured.Length == 0 && stale.IsTokenGenerated,
-            Members = current,
+            Members = [.. members.Select(m => Member(m, entries))],
         };
-        topology = topology with { ClusterUid = cluster.Uid ?? ClusterIdentity.ChooseUid(topology, cluster.Id, Sha256Of(ca), [], []) };
-        topology = HostSettings.Apply(
-            topology, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!), Warnings);
+        Dictionary<string, ObservedHost> hosts = members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!);
+        (EtcdTopology topology, ImportedCertificates certificates, RefreshQuestion[] declined) = await ConfirmedAsync(stale, found, hosts);
+        topology = topology with
+        {
+            ClusterUid = cluster.Uid ?? ClusterIdentity.ChooseUid(topology, cluster.Id, Sha256Of(certificates.CaPem), [], []),
+            CaKeyHost = await CaKeyHostAsync(topology, hosts, isStagedOwn ? staged : null, certificates.CaPem, cancellationToken),
+        };
         if (staged is not null && !isStagedOwn && !IsSameCluster(staged, topology))
         {
             throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, Context.StagingPath, staged, Given);
@@ -86,7 +83,54 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
         Warnings.AddRange(members.Where(m => m.Host is null).Select(
             m => $"The settings and certificates of member {m.Entry.Name} were not refreshed from its host. Reason: {Describe(m.Via)}."));
-        return Result(TopologyRules.Validate(topology).Topology, ca, members, own) with { Record = LaterTimeline(stale, topology, own) };
+        ObservedHost[] own = [.. hosts.Values.OrderBy(h => h.ClusterId is null)];
+        return Result(TopologyRules.Validate(topology).Topology, certificates, own) with
+        {
+            Record = LaterTimeline(stale, topology, own),
+            Declined = declined,
+        };
+    }
+
+    // The first pass finds the questions. An answer can raise further ones, which count as declined.
+    private async Task<(EtcdTopology Topology, ImportedCertificates Certificates, RefreshQuestion[] Declined)> ConfirmedAsync(
+        EtcdTopology stale, EtcdTopology found, Dictionary<string, ObservedHost> hosts)
+    {
+        string[] voters = [.. hosts.Where(host => Given.Members.Any(m => m.Address == host.Value.Via.Address)).Select(host => host.Key)];
+        var claims = new RefreshClaims(voters, Given.Members.Count, _ => true);
+        (EtcdTopology topology, ImportedCertificates certificates) = Apply(claims);
+        HashSet<RefreshQuestion> confirmed = [];
+        foreach (var same in claims.Questions.Distinct().GroupBy(q => (q.IsRequired, q.Source)).OrderBy(same => !same.Key.IsRequired))
+        {
+            if (await Confirm([.. same]))
+            {
+                confirmed.UnionWith(same);
+            }
+            else if (same.Key.IsRequired)
+            {
+                throw ImportReport.Unconfirmed(Given, same, "Nothing was changed");
+            }
+        }
+
+        if (!confirmed.IsSupersetOf(claims.Questions))
+        {
+            claims = new(voters, Given.Members.Count, confirmed.Contains);
+            (topology, certificates) = Apply(claims);
+        }
+
+        Warnings.AddRange(claims.Warnings);
+        return (topology, certificates, [.. claims.Questions.Except(confirmed)]);
+
+        (EtcdTopology, ImportedCertificates) Apply(RefreshClaims pass)
+        {
+            var settings = new RefreshedSettings(stale, hosts, pass);
+            settings.CheckClusterId(SourceCluster is null ? found.ClusterId : null);
+            settings.CheckMembers(found, mayDrop: ConfirmsMemberList);
+            var files = new RefreshedCertificates(Context.Staging, hosts, pass, Context.Clock.GetUtcNow());
+            string ca = files.Ca() ?? throw NotFound();
+            Dictionary<string, ObservedHost> signed = files.WithoutForged(ca);
+            EtcdTopology refreshed = HostSettings.Apply(settings.WithTokenAndSchedule(found), signed, pass);
+            return (refreshed, new(ca, files.Leaves(refreshed, signed)));
+        }
     }
 
     protected override EtcdMember GuessHost(EtcdClusterMember entry)
@@ -227,9 +271,10 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         List<EtcdClusterMember> configured = ConfiguredMembers(hosts);
         IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =
             await Survey.QueryRunningAsync(hosts, Survey.ListAsync, cancellationToken);
-        IReadOnlyList<EtcdClusterMember>? listed = answers.Values
-            .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
-            .MaxBy(g => (g.Count(), g.First().Count))?.First();
+        IReadOnlyList<EtcdClusterMember>? listed = MostHosts.Say(
+            answers.Values.OrderByDescending(list => list.Count),
+            list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)),
+            Given.Members.Count)?.Hosts[0];
         if (listed is null)
         {
             Warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
@@ -262,8 +307,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     private List<EtcdClusterMember> ConfiguredMembers(ObservedHost[] witnesses)
     {
         string stale = Given.InitialCluster();
-        string cluster = MostCommon(witnesses.Select(h => h.Config?.ExtraArgs.LastOrDefault(a => a.Name == "initial-cluster")?.Value)
-            .OrderBy(text => text == stale)) ?? stale;
+        string cluster = MostCommon(witnesses.Select(h => h.ConfiguredCluster).OrderBy(text => text == stale)) ?? stale;
         List<EtcdClusterMember> entries = [.. EtcdClusterMember.ListOf(cluster)];
         foreach (ObservedHost host in witnesses.Where(h => h is { Name: not null, PeerUrl: not null }))
         {
@@ -293,8 +337,10 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         }));
     }
 
-    // Follows a rename of the member that has the CA key. Returns "none" if that member was removed.
-    private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
+    // A refresh never gives the key to another host. It follows a rename, and a move to a host that already has the key.
+    private async Task<string?> CaKeyHostAsync(
+        EtcdTopology refreshed, Dictionary<string, ObservedHost> hosts, EtcdTopology? staged, string ca,
+        CancellationToken cancellationToken)
     {
         EtcdTopology decided = TopologyStore.WithCaKeyHost(Given, staged);
         if (decided.Members.FirstOrDefault(decided.HoldsCaKey) is not { } holder)
@@ -302,9 +348,13 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             return decided.CaKeyHost;
         }
 
-        EtcdMember? current = members.FirstOrDefault(m => m.Name == holder.Name)
-            ?? members.FirstOrDefault(m => m.Address == holder.Address && Given.Members.All(old => old.Name != m.Name));
-        return current?.Name ?? EtcdTopology.NoCaKeyHost;
+        EtcdMember? current = refreshed.Members.FirstOrDefault(m => m.Name == holder.Name)
+            ?? refreshed.Members.FirstOrDefault(m => m.Address == holder.Address && Given.Members.All(old => old.Name != m.Name));
+        ObservedHost? host = current is null ? null : hosts.GetValueOrDefault(current.Name);
+        bool keepsKey = current?.Address == holder.Address
+            ? host is not { Ca: not null, AppliedSettings.HasCaKey: false }
+            : await HasCaKeyAsync(host, ca, cancellationToken);
+        return keepsKey ? current!.Name : EtcdTopology.NoCaKeyHost;
     }
 
     private EtcdClusterException NotFound()
@@ -360,5 +410,5 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             || sharedMembers > one.Members.Count / 2;
     }
 
-    private static string? MostCommon(IEnumerable<string?> values) => values.OfType<string>().GroupBy(v => v).MaxBy(g => g.Count())?.Key;
+    private string? MostCommon(IEnumerable<string?> values) => MostHosts.Say(values.OfType<string>(), v => v, Given.Members.Count)?.Value;
 }

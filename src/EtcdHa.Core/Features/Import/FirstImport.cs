@@ -36,7 +36,9 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
             return null;
         }
 
-        string ca = start.Ca
+        // The start host comes first, so that it decides a tie. It may have been removed from the cluster.
+        ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
+        string ca = MostCommon("CA file", own.Prepend(start).Distinct().Where(h => h.Ca is not null), h => h.Ca?.Trim())?.Hosts[0].Ca
             ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, start.HostName, start.CertificateFiles[0].Path);
 
         // The data directory has the cluster ID even without a quorum, so etcd is queried only for what the files do not show.
@@ -45,8 +47,6 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         bool hasVersion = ManifestDifference.ImageOf(start.Manifest) is { } image && EtcdImage.Parse(image)?.Tag is not null;
         EtcdEndpointHealth? health = isAnswering && !(hasId && hasVersion) ? await Survey.CheckAsync(start, cancellationToken) : null;
         string? id = hasId ? list.ClusterId : health?.ClusterId ?? Given.ClusterId;
-        ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
-
         // The inspection does not see an etcd that runs under an unexpected user, but its answer shows that it runs.
         ObservedHost[] answering = isAnswering && (start.ClusterId ?? id) == id
             ? [start with { IsEtcdRunning = true }]
@@ -59,8 +59,10 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
             ClusterId = id,
             ClusterUid = uid,
             IsMemberListGuessed = list.Doubt is not null,
-            CaKeyHost = CaKeyHostOf(members, Given.Members.FirstOrDefault(Given.HoldsCaKey)?.Name),
-            BackupSchedule = BackupScheduleRules.Safest(own.Select(h => h.AppliedSettings.Schedule)),
+            CaKeyHost = await CaKeyHostAsync(members, ca, cancellationToken),
+            BackupSchedule = MostCommon("backup schedule", own, host => host.AppliedSettings.Schedule) is { IsUndisputed: true } schedule
+                ? schedule.Value
+                : null,
         }).Topology;
         if (topology.ManagedBy == EtcdManager.EtcdHa)
         {
@@ -82,7 +84,30 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         }
 
         Warnings.InsertRange(0, FirstTopology.WarningsAbout(topology, own));
-        return Result(topology, ca, members, own);
+        return Result(
+            topology, new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates)), own);
+
+        HostClaim<ObservedHost, T>? MostCommon<T>(string setting, IEnumerable<ObservedHost> hosts, Func<ObservedHost, T> valueOf)
+        {
+            HostClaim<ObservedHost, T>? claim = MostHosts.Say(hosts, valueOf, members.Length);
+            Warnings.AddRange(claim?.Others.Select(
+                odd => $"The {setting} of {odd.EffectiveName} was not imported, because other hosts have another one.") ?? []);
+            return claim;
+        }
+    }
+
+    // Copies of the key on other hosts are reported later, as drift.
+    private async Task<string> CaKeyHostAsync(FoundMember[] members, string ca, CancellationToken cancellationToken)
+    {
+        foreach (FoundMember member in members.OrderBy(m => m.Entry.Name != Given.CaKeyHost))
+        {
+            if (Given.CaKeyHost != EtcdTopology.NoCaKeyHost && await HasCaKeyAsync(member.Host, ca, cancellationToken))
+            {
+                return member.Entry.Name;
+            }
+        }
+
+        return EtcdTopology.NoCaKeyHost;
     }
 
     // The topology of an import is written to reach the hosts, so a name is as good as an address. Its first member is only the start.

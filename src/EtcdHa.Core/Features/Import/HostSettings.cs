@@ -3,19 +3,18 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
 /// Copies settings from the hosts into a topology: versions, extra arguments, ports, SANs and the key algorithm. A setting that already
-/// matches the hosts is left exactly as the user wrote it.
+/// matches the hosts is left exactly as the user wrote it. <see cref="RefreshClaims"/> decides which changes are taken.
 /// </summary>
 internal static class HostSettings
 {
-    /// <param name="topology">Must already have the cluster's current members and initial-cluster-token.</param>
-    /// <param name="hosts">The inspected hosts, by member name.</param>
-    /// <param name="warnings">Gets a warning for each manifest that a topology cannot represent.</param>
-    public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, List<string> warnings)
+    /// <summary>The topology must already have the current members and the initial-cluster-token. The hosts are by member name.</summary>
+    public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, RefreshClaims claims)
     {
         Dictionary<string, EtcdTopology> views = [];
         foreach (EtcdMember member in topology.Members.Where(m => hosts.GetValueOrDefault(m.Name)?.Manifest.Length > 0))
@@ -26,25 +25,25 @@ internal static class HostSettings
             }
             catch (EtcdTopologyException e)
             {
-                warnings.Add($"The settings in the manifest of {member} were not imported. {e.Message}");
+                claims.Warnings.Add($"The settings in the manifest of {member} were not imported. {e.Message}");
             }
         }
 
-        // Different etcd versions mean that an upgrade is in progress, and the newest version is its target.
-        if (views.Values.MaxBy(v => EtcdImage.VersionOf(EtcdImage.TagOf(v))) is { } newest)
+        topology = WithImage(topology, views, IsUpgrading(hosts.Values, views.Values), claims);
+
+        // Flags and their defaults depend on the version.
+        views = views.Where(view => EtcdImage.TagOf(view.Value) == EtcdImage.TagOf(topology)).ToDictionary();
+        topology = views.Count == 0 ? topology : WithViews(topology, views, claims);
+        if (KubeadmApiVersions.Of(topology) == KubeadmApiVersions.WithLists)
         {
-            topology = WithViews(topology, newest, views.Where(v => EtcdImage.TagOf(v.Value) == EtcdImage.TagOf(newest)).ToDictionary());
+            Dictionary<string, EtcdKeyAlgorithm?> algorithms = hosts
+                .Select(host => (host.Key, Value: host.Value.Certificate(KubeadmCertificates.ServerName)?.KeyAlgorithm))
+                .Where(host => host.Value is not null).ToDictionary();
+            topology = topology with { KeyAlgorithm = claims.Shared("key algorithm", topology.KeyAlgorithm, algorithms)!.Value };
         }
 
-        EtcdKeyAlgorithm?[] algorithms = [.. hosts.Values.Select(h => h.Certificate(KubeadmCertificates.ServerName)?.KeyAlgorithm)];
-        if (KubeadmApiVersions.Of(topology) == KubeadmApiVersions.WithLists && algorithms.OfType<EtcdKeyAlgorithm>().Distinct().ToArray()
-            is [var algorithm])
-        {
-            topology = topology with { KeyAlgorithm = algorithm };
-        }
-
-        var server = Sans(topology, hosts, KubeadmCertificates.ServerName, topology.ServerCertSans, m => m.ServerCertSans);
-        var peer = Sans(topology, hosts, KubeadmCertificates.PeerName, topology.PeerCertSans, m => m.PeerCertSans);
+        var server = Sans(topology, hosts, claims, KubeadmCertificates.ServerName, topology.ServerCertSans, m => m.ServerCertSans);
+        var peer = Sans(topology, hosts, claims, KubeadmCertificates.PeerName, topology.PeerCertSans, m => m.PeerCertSans);
         return topology with
         {
             ServerCertSans = server.Shared,
@@ -85,7 +84,12 @@ internal static class HostSettings
             CaCertificateValidity = topology.CaCertificateValidity,
         };
         EtcdTopology imported = ManifestImport.Read([found], hints).Topology;
-        return topology.ImageTag is null ? imported : imported with { ImageTag = EtcdImage.TagOf(imported) };
+        imported = topology.ImageTag is null ? imported : imported with { ImageTag = EtcdImage.TagOf(imported) };
+
+        // An import writes patches in a form of its own, which would look like new patches.
+        EtcdMember unpatched = imported.Members[0] with { Patches = [] };
+        EtcdTopology samePatches = imported with { Patches = topology.For(member).Patches, Members = [unpatched] };
+        return MatchesManifest(samePatches, host) ? samePatches : imported;
     }
 
     private static EtcdTopology? FromConfig(EtcdTopology topology, EtcdMember member, ObservedHost host)
@@ -110,25 +114,67 @@ internal static class HostSettings
     private static bool MatchesManifest(EtcdTopology view, ObservedHost host)
         => BootstrapFlags.AreEquivalent(EtcdManifest.Write(view, view.Members[0]), host.Manifest);
 
-    private static EtcdTopology WithViews(EtcdTopology topology, EtcdTopology newest, Dictionary<string, EtcdTopology> views)
+    private static bool IsUpgrading(IEnumerable<ObservedHost> hosts, IEnumerable<EtcdTopology> views)
     {
-        var arguments = Split(topology, views, t => t.ExtraArgs, m => m.ExtraArgs, a => a.Name);
-        var patches = Split(topology, views, t => t.Patches, m => m.Patches, patch => patch.Content);
-        var omitted = Split(topology, views, t => t.OmittedArgs, m => m.OmittedArgs, flag => flag);
-        var variables = Split(topology, views, t => t.ExtraEnvs, m => m.ExtraEnvs, e => e.Name);
+        string[] tags = [.. views.Select(EtcdImage.TagOf).Distinct()];
+        bool isRecorded = hosts.Any(host => host.Operations.Any(record => record.Kind == OperationKind.Upgrade));
+        return tags.DistinctBy(EtcdImage.MinorOf).Count() > 1 || (isRecorded && tags.Length > 1);
+    }
+
+    private static EtcdTopology WithImage(
+        EtcdTopology topology, Dictionary<string, EtcdTopology> views, bool isUpgrading, RefreshClaims claims)
+    {
+        string repository = Shared("image repository", views, RepositoryOf, runsCode: true);
+        string tag = TagOf(topology);
+        string release = ReleaseOf(topology);
+        if (isUpgrading)
+        {
+            claims.Warnings.Add("The topology keeps its etcd version, because an upgrade is unfinished. Run Get-EtcdCluster.");
+        }
+        else
+        {
+            tag = Shared("image tag", views, TagOf);
+            release = Shared("Kubernetes version", views.Where(view => TagOf(view.Value) == tag), ReleaseOf);
+        }
+
+        // A host's view shows how these values are written: as defaults, or explicitly.
+        EtcdTopology[] candidates = [.. views.Values.Prepend(topology).Where(view => ReleaseOf(view) == release)];
+        EtcdTopology model = candidates.FirstOrDefault(view => RepositoryOf(view) == repository && TagOf(view) == tag)
+            ?? EtcdImage.With(candidates[0], $"{repository}:{tag}");
         return topology with
         {
-            KubernetesVersion = newest.KubernetesVersion,
-            KubeadmApiVersion = newest.KubeadmApiVersion,
-            ImageRepository = newest.ImageRepository,
-            ImageName = newest.ImageName,
-            ImageTag = newest.ImageTag,
-            ImageDigest = newest.ImageDigest,
+            KubernetesVersion = model.KubernetesVersion,
+            KubeadmApiVersion = model.KubeadmApiVersion,
+            ImageRepository = model.ImageRepository,
+            ImageName = model.ImageName,
+            ImageTag = model.ImageTag,
+            ImageDigest = model.ImageDigest,
+        };
+
+        string Shared(
+            string setting, IEnumerable<KeyValuePair<string, EtcdTopology>> found, Func<EtcdTopology, string> of, bool runsCode = false)
+            => claims.Shared(setting, of(topology), found.ToDictionary(view => view.Key, view => of(view.Value)), _ => runsCode);
+
+        static string RepositoryOf(EtcdTopology view) => $"{EtcdImage.RepositoryOf(view)}/{view.ImageName ?? EtcdImage.DefaultName}";
+
+        static string TagOf(EtcdTopology view) => EtcdImage.TagOf(view) + (view.ImageDigest is null ? "" : $"@{view.ImageDigest}");
+
+        static string ReleaseOf(EtcdTopology view) => $"{view.KubernetesVersion} ({KubeadmApiVersions.Of(view)})";
+    }
+
+    private static EtcdTopology WithViews(EtcdTopology topology, Dictionary<string, EtcdTopology> views, RefreshClaims claims)
+    {
+        var arguments = Split(topology, Lists("argument", t => t.ExtraArgs), t => t.ExtraArgs, m => m.ExtraArgs, a => a.Name);
+        var patches = Split(topology, Lists("patch", t => t.Patches, runsCode: true), t => t.Patches, m => m.Patches, p => p.Content);
+        var omitted = Split(topology, Lists("omitted flag", t => t.OmittedArgs), t => t.OmittedArgs, m => m.OmittedArgs, flag => flag);
+        var variables = Split(topology, Lists("variable", t => t.ExtraEnvs), t => t.ExtraEnvs, m => m.ExtraEnvs, e => e.Name);
+        return topology with
+        {
             Patches = patches.Shared,
             OmittedArgs = omitted.Shared,
-            CertificateValidity = newest.CertificateValidity,
-            CaCertificateValidity = newest.CaCertificateValidity,
-            HealthCheckTimeout = newest.HealthCheckTimeout,
+            CertificateValidity = Shared("certificate validity", t => t.CertificateValidity),
+            CaCertificateValidity = Shared("CA validity", t => t.CaCertificateValidity),
+            HealthCheckTimeout = Shared("health check timeout", t => t.HealthCheckTimeout),
             ExtraArgs = arguments.Shared,
             ExtraEnvs = variables.Shared,
             Members =
@@ -143,28 +189,34 @@ internal static class HostSettings
             ],
         };
 
-        EtcdMember WithPorts(EtcdMember member)
-        {
-            if (!views.TryGetValue(member.Name, out EtcdTopology? view))
-            {
-                return member;
-            }
+        T Shared<T>(string setting, Func<EtcdTopology, T> of)
+            => claims.Shared(setting, of(topology), views.ToDictionary(view => view.Key, view => of(view.Value)));
 
-            int client = view.Members[0].EffectiveClientPort(view);
-            int metrics = view.Members[0].EffectiveMetricsPort(view);
-            return member with
-            {
-                ClientPort = client == member.EffectiveClientPort(topology) ? member.ClientPort : client,
-                MetricsPort = metrics == member.EffectiveMetricsPort(topology) ? member.MetricsPort : metrics,
-            };
+        Dictionary<string, IReadOnlyList<T>> Lists<T>(string item, Func<EtcdTopology, IReadOnlyList<T>> of, bool runsCode = false)
+            => claims.Lists(
+                item, name => of(topology.For(topology.Members.First(member => member.Name == name))),
+                views.ToDictionary(view => view.Key, view => of(view.Value.For(view.Value.Members[0]))), runsCode);
+
+        EtcdMember WithPorts(EtcdMember member) => member with
+        {
+            ClientPort = NewPort(member, "client", (t, m) => m.EffectiveClientPort(t)) ?? member.ClientPort,
+            MetricsPort = NewPort(member, "metrics", (t, m) => m.EffectiveMetricsPort(t)) ?? member.MetricsPort,
+        };
+
+        int? NewPort(EtcdMember member, string kind, Func<EtcdTopology, EtcdMember, int> of)
+        {
+            Dictionary<string, int> ports = views.ToDictionary(view => view.Key, view => of(view.Value, view.Value.Members[0]));
+            return ports.TryGetValue(member.Name, out int port) && port != of(topology, member)
+                && claims.Takes([.. ports.Keys.Where(name => ports[name] == port)], $"set the {kind} port of {member} to {port}")
+                ? port
+                : null;
         }
     }
 
     private static MemberLists<T> Split<T>(
-        EtcdTopology topology, Dictionary<string, EtcdTopology> views, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
+        EtcdTopology topology, Dictionary<string, IReadOnlyList<T>> found, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
         Func<EtcdMember, IReadOnlyList<T>> ofMember, Func<T, string> name)
     {
-        Dictionary<string, IReadOnlyList<T>> found = views.ToDictionary(v => v.Key, v => ofTopology(v.Value.For(v.Value.Members[0])));
         EtcdMember[] inspected = [.. topology.Members.Where(m => found.ContainsKey(m.Name))];
         if (inspected.All(m => ofTopology(topology.For(m)).SequenceEqual(found[m.Name])))
         {
@@ -186,12 +238,15 @@ internal static class HostSettings
     }
 
     private static (IReadOnlyList<string> Shared, Dictionary<string, IReadOnlyList<string>> Own) Sans(
-        EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, string certificate, IReadOnlyList<string> listed,
-        Func<EtcdMember, IReadOnlyList<string>> ofMember)
+        EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, RefreshClaims claims, string certificate,
+        IReadOnlyList<string> listed, Func<EtcdMember, IReadOnlyList<string>> ofMember)
     {
-        Dictionary<string, string[]> found = topology.Members
-            .Where(m => hosts.TryGetValue(m.Name, out ObservedHost? host) && host.Certificate(certificate) is not null)
-            .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
+        Dictionary<string, IReadOnlyList<string>> current =
+            topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) => [.. ofMember(m).Union(listed)]);
+        Dictionary<string, IReadOnlyList<string>> found = claims.Lists(
+            $"{certificate} SAN", name => current[name],
+            topology.Members.Where(m => hosts.TryGetValue(m.Name, out ObservedHost? host) && host.Certificate(certificate) is not null)
+                .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, current[m.Name])));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
         // SANs that all inspected hosts have, but the topology lacks, are assumed for the hosts that were not inspected too.
@@ -201,7 +256,7 @@ internal static class HostSettings
 
         IReadOnlyList<string> OwnSans(EtcdMember member)
         {
-            if (!found.TryGetValue(member.Name, out string[]? sans))
+            if (!found.TryGetValue(member.Name, out IReadOnlyList<string>? sans))
             {
                 return [.. ofMember(member).Union(added.Except(shared))];
             }
@@ -212,7 +267,7 @@ internal static class HostSettings
 
     // Returns the extra SANs of one certificate on a host, in the order of the host's kubeadmcfg.yaml. IP addresses are left out unless
     // kubeadmcfg.yaml or the topology lists them, because the certificate may still contain an address that the member no longer has.
-    private static string[] SansOf(EtcdMember member, ObservedHost host, string certificate, string[] listed)
+    private static IReadOnlyList<string> SansOf(EtcdMember member, ObservedHost host, string certificate, IReadOnlyList<string> listed)
     {
         string[] names = host.SansOf(certificate);
         IReadOnlyList<string>? configured = host.Config?.NodeName != member.Name ? null

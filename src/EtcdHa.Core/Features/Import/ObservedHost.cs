@@ -77,6 +77,8 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     public IReadOnlyList<ClusterRecord> Records { get; init; } = [];
 
+    public IReadOnlyList<OperationRecord> Operations { get; init; } = [];
+
     public AppliedSettings AppliedSettings { get; init; } = AppliedSettings.None;
 
     /// <summary>The certificates in PEM format, by kubeadm's name, such as <c>etcd/server</c>. Missing files are omitted.</summary>
@@ -94,6 +96,9 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     /// <summary>Null if <see cref="KubeadmConfig"/> is null or invalid.</summary>
     public KubeadmEtcdConfig? Config { get; init; }
+
+    /// <summary>The value of initial-cluster in kubeadmcfg.yaml, which EtcdHa keeps up to date; null if there is none.</summary>
+    public string? ConfiguredCluster => Config?.ExtraArgs.LastOrDefault(argument => argument.Name == "initial-cluster")?.Value;
 
     /// <summary>The version from <c>kubelet --version</c>; null if it is unknown.</summary>
     public string? KubeletVersion { get; init; }
@@ -249,11 +254,12 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         IEnumerable<EtcdNameValue> flags = ServiceSettings.MemberFlags.Where(flag => flag != "data-dir" && Settings[flag] is not null)
             .Select(flag => new EtcdNameValue(flag, Settings[flag]!)).Append(new EtcdNameValue("data-dir", dataDirectory))
             .Concat(Service.Partition(image).Portable);
+        string quotedImage = YamlText.Quoted(image);
         string command = string.Join(", ", flags.Select(flag => YamlText.Quoted($"--{flag.Name}={flag.Value}")));
         return $$"""
             spec:
               containers:
-              - { name: etcd, image: "{{image}}", command: [etcd, {{command}}], volumeMounts: [{ name: root, mountPath: / }] }
+              - { name: etcd, image: {{quotedImage}}, command: [etcd, {{command}}], volumeMounts: [{ name: root, mountPath: / }] }
               volumes:
               - { name: root, hostPath: { path: / } }
             """;
@@ -280,6 +286,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             ClusterId = host.ClusterId,
             MemberId = host.MemberId,
             Records = host.Records,
+            Operations = host.Operations,
             AppliedSettings = host.AppliedSettings,
             KubeadmConfig = host.KubeadmConfig,
             Config = TryRead(host.KubeadmConfig, host.HostName),

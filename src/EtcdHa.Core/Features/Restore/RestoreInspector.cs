@@ -52,7 +52,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         };
 
         // An interrupted restore of this snapshot has passed the check, and may have changed the topology's addresses since.
-        bool isResumed = state.Hosts.Values.Any(host => host.Restore?.Source.StartsWith(source.Id + " ", StringComparison.Ordinal) == true);
+        bool isResumed = Credible(state).Any(record => record.SourceId == source.Id);
         if (!isResumed)
         {
             origin.RequireAllowed();
@@ -113,14 +113,21 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         return restored with { ClusterId = id, ClusterUid = uid ?? ClusterUid.Derive(id, caSha256: null), IsMemberListGuessed = false };
     }
 
+    // A record waives checks and supplies the token for all hosts, so one host's is not enough. A restore records itself on all its hosts
+    // before it changes anything, and the topology has the token before the records are removed.
+    private IEnumerable<RestoreRecord> Credible(RestoreState state)
+    {
+        RestoreRecord[] records = [.. state.Hosts.Values.Select(host => host.Restore).OfType<RestoreRecord>()];
+        var most = MostHosts.Say(records, record => record.Token, state.Desired.Members.Count);
+        return records.Where(
+            record => record.Token == context.Topology.InitialClusterToken || (most is { IsMajority: true } && record.Token == most.Value));
+    }
+
     // Returns the state from which to resume an interrupted restore of the same source; null if none can be resumed.
-    private static RestoreState? Resumed(RestoreState state, string? uid)
+    private RestoreState? Resumed(RestoreState state, string? uid)
     {
         RestoreRecord[] restoreRecords =
-        [
-            .. state.Hosts.Values.Select(host => host.Restore).OfType<RestoreRecord>()
-                .Where(r => r.Source == IdOf(state.Source, Bootstrapped(state.Desired, r.Token, uid))),
-        ];
+            [.. Credible(state).Where(r => r.Source == IdOf(state.Source, Bootstrapped(state.Desired, r.Token, uid)))];
         if (restoreRecords.Length == 0)
         {
             return null;

@@ -295,7 +295,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
         if (request.NewFile is not null)
         {
-            notes.AddRange(RestoreTopology.SettingsThatRunCode(state.Desired).Select(s => $"From the backup: {s}"));
+            // Anybody who can write to a backup folder can change its topology and its CA file.
+            notes.AddRange(TopologyGrants.Of(state.Desired, state.Ca.Certificate).Select(grant => $"From the backup: {grant}"));
         }
 
         return [.. notes, .. state.KeyCounts];

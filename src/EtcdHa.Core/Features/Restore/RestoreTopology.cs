@@ -27,7 +27,8 @@ internal static class RestoreTopology
                 + "Your OpenSSH configuration and default files are used instead.");
         }
 
-        return usable;
+        // A host writes the topology of an off-site copy, and must not choose who gets the CA key.
+        return usable with { CaKeyHost = EtcdTopology.NoCaKeyHost };
 
         string? Existing(string file)
         {
@@ -40,17 +41,6 @@ internal static class RestoreTopology
             return null;
         }
     }
-
-    /// <summary>
-    /// Returns the settings that can run any program as root on the hosts, apart from the image and the copy command, which every plan
-    /// shows. Anybody who can write to a backup folder can change its topology.
-    /// </summary>
-    public static IEnumerable<string> SettingsThatRunCode(EtcdTopology topology) =>
-    [
-        .. topology.Patches.Concat(topology.Members.SelectMany(m => m.Patches)).Distinct().Select(patch => $"the manifest patch {patch}"),
-        .. topology.Members.Select(m => m.Kubelet.Settings).Prepend(topology.Kubelet.Settings).OfType<string>().Distinct()
-            .Select(settings => $"the kubelet settings {settings}"),
-    ];
 
     /// <summary>Returns the topology with new addresses for some members. SSH connects to the new addresses.</summary>
     /// <remarks>If all members leave the hosts on which another tool manages them, EtcdHa manages the new hosts.</remarks>

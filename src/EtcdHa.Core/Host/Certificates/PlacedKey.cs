@@ -1,4 +1,6 @@
 using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Transport.Shell;
@@ -32,6 +34,21 @@ internal sealed record PlacedKey(CertificateKey? PublicKey, bool IsUnreadable)
     {
         Steps = [new PendingFileStep(path, "", 0)],
     };
+
+    /// <summary>
+    /// Returns a query whose result is whether a file has the private key of one of the certificates; null if the host has no openssl. The
+    /// host must sign a random text, because anybody can report a public key.
+    /// </summary>
+    public static HostQuery<bool?> IsKeyOfQuery(string path, string certificatesPem)
+    {
+        string challenge = "etcdha-challenge-" + RandomNumberGenerator.GetHexString(32);
+        string sign = $"printf %s {challenge} | openssl dgst -sha256 -passin pass: -sign {PosixShell.Quote(path)} 2>/dev/null | base64 -w0";
+        return new(
+            $"if command -v openssl >/dev/null; then printf 'signature|%s\\n' \"$({sign})\"; fi",
+            answer => answer.Value("signature") is not { } signature ? null
+                : Base64.IsValid(signature) && CertificateDocument.ReadAll(certificatesPem).Any(
+                    one => one?.HasSigned(Encoding.ASCII.GetBytes(challenge), Convert.FromBase64String(signature)) == true));
+    }
 
     /// <summary>Parses the answers for a key file. Several queries can ask for it, with and without a known checksum.</summary>
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>

@@ -42,6 +42,12 @@ namespace EtcdHa.Commands;
 /// <para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments
 /// and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are
 /// lost. The rest of the file, including comments and SSH settings, is kept.</para>
+/// <para>A refresh shows its changes as a diff. It takes what most of the topology's hosts have, and names a host that differs. It asks
+/// before it takes a new copy command, encryption certificate, image repository or patch, and before any change that only one host, or only
+/// etcd, reports. If you decline a setting, the rest is still refreshed. A refresh never names a new caKeyHost, and keeps the version
+/// during an unfinished upgrade and the certificates during an unfinished CA rotation.</para>
+/// <para>A first import has only the word of the hosts. Start it at a host that you trust. It lists the settings that run code or grant a
+/// name. See about_EtcdHa_BreakIn.</para>
 /// <para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now
 /// belongs to another cluster, even if that cluster has the same member names. It keeps a member that the member list lacks,
 /// unless the cluster has removed it.</para>
@@ -77,6 +83,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     private readonly List<FleetCluster> _clusters = [];
     private SshConnectionLease? _connections;
     private FleetOptions? _options;
+    private bool _isWhatIf;
 
     /// <summary>
     /// The SSH target of any one host of the cluster to import. Specify [user@]host[:port] or an object from New-EtcdSshTarget.
@@ -114,6 +121,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// </summary>
     [Parameter(ParameterSetName = RefreshSet)]
     public SwitchParameter ConfirmMemberList { get; set; }
+
+    /// <summary>
+    /// With -Refresh, takes the changes that would need a confirmation, such as a new copy command or the settings of a single host.
+    /// Check them with -WhatIf first. Do not use it in a scheduled job, because a compromised host could then change the topology.
+    /// </summary>
+    [Parameter(ParameterSetName = RefreshSet)]
+    public SwitchParameter AcceptChanges { get; set; }
 
     /// <summary>
     /// The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the
@@ -168,7 +182,11 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     private FleetOptions Options => _options ?? throw new InvalidOperationException("The cmdlet's input has not ended.");
 
     /// <inheritdoc/>
-    protected override void BeginProcessing() => _connections = RunspaceConnections.Take();
+    protected override void BeginProcessing()
+    {
+        _connections = RunspaceConnections.Take();
+        _isWhatIf = this.IsWhatIf();
+    }
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -225,8 +243,14 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         await using var work = new ClusterWork(
             cluster.Topology, cluster.Members, staging, ThrottleLimit, Activity, pipeline, connector, targets);
         var etcd = new EtcdHealthClient();
+        bool isUnattended = false;
         ClusterImporter importer = Refresh
-            ? new ClusterRefresh(work.Context, etcd) { SourceCluster = SourceCluster, ConfirmsMemberList = ConfirmMemberList }
+            ? new ClusterRefresh(work.Context, etcd)
+            {
+                SourceCluster = SourceCluster,
+                ConfirmsMemberList = ConfirmMemberList,
+                Confirm = ConfirmAsync,
+            }
             : new FirstImport(work.Context, etcd) { KubernetesVersion = KubernetesVersion };
         if (await importer.ObserveAsync(cancellationToken) is not { } found)
         {
@@ -236,6 +260,17 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         EtcdTopology topology = Refresh ? found.Topology : TopologyStore.WithStagedUnlessGuessed(found.Topology, staging);
         topology = topology with { Name = Name ?? topology.Name };
         StagedEdit.Refuse(Refresh ? cluster.Topology : topology, staging);
+        foreach (string warning in found.Warnings)
+        {
+            pipeline.WriteWarning(TerminalText.Line(warning, TerminalText.MaxSentence));
+        }
+
+        if ((Refresh ? ImportReport.Changes(cluster.Topology, found, new(staging)) : ImportReport.Grants(topology, found.Certificates))
+            is { } report)
+        {
+            pipeline.WriteHost(report, Activity);
+        }
+
         string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));
         if (!await pipeline.ShouldProcessAsync(staging, $"{(Refresh ? "Refresh from" : "Import")} the cluster of {members}"))
         {
@@ -245,11 +280,6 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         byte[]? key = IncludeCaKey ? await importer.ReadCaKeyAsync(found, cancellationToken) : null;
         try
         {
-            foreach (string warning in found.Warnings)
-            {
-                pipeline.WriteWarning(warning);
-            }
-
             new ImportedStaging(new(staging), topology, found.Certificates with { CaKey = key }, pipeline.WriteWarning)
                 .Write(DateTimeOffset.UtcNow, found.Record);
         }
@@ -262,6 +292,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         {
             TopologyStore.UpdateFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
             pipeline.WriteObject(topology);
+            ReportDeclined(pipeline, found, isUnattended);
             return;
         }
 
@@ -276,6 +307,35 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         }
 
         pipeline.WriteObject(topology);
+
+        async Task<bool> ConfirmAsync(IReadOnlyList<RefreshQuestion> questions)
+        {
+            string changes = ImportReport.Describe(questions);
+            if (AcceptChanges || _isWhatIf)
+            {
+                pipeline.WriteHost($"These changes {(AcceptChanges ? "are accepted" : "need a confirmation")}. {changes}", Activity);
+                return true;
+            }
+
+            bool? answer = await pipeline.AskAsync(
+                "Confirm the refresh", $"{changes}\nLater commands act on these changes as root. Did you or a colleague make them?");
+            isUnattended = answer is null;
+            return answer == true;
+        }
+    }
+
+    private static void ReportDeclined(IPipeline pipeline, ImportedCluster found, bool isUnattended)
+    {
+        if (found.Declined.Count > 0 && isUnattended)
+        {
+            EtcdClusterException error = ImportReport.Unconfirmed(found.Topology, found.Declined, "The rest was refreshed");
+            pipeline.WriteError(ErrorRecords.From(error, null));
+        }
+        else if (found.Declined.Count > 0)
+        {
+            pipeline.WriteWarning("These changes were left out. Install-EtcdCluster removes them from the hosts. If nobody in your team "
+                + $"has made them, see about_EtcdHa_BreakIn first. {ImportReport.Describe(found.Declined)}");
+        }
     }
 
     private static void WarnOfDifferences(IPipeline pipeline, IReadOnlyList<EtcdDifference> differences)

@@ -57,7 +57,8 @@ internal static class SshParameters
     {
         var log = new SshConnectionLog(pipeline.WriteVerbose, pipeline.WriteDebug, pipeline.WriteWarning);
         var retrying = new RetryingSshConnector(new SshNetConnector(hops, new PipelineSecretPrompt(pipeline), log), log: log);
-        return new UnknownHostKeys(retrying, question => pipeline.AskAsync("The keys of these SSH hosts are unknown", question));
+        return new UnknownHostKeys(
+            retrying, async question => await pipeline.AskAsync("The keys of these SSH hosts are unknown", question) == true);
     }
 
     /// <summary>Returns the user name to log in with. If both a user name and a credential are given, they must match.</summary>

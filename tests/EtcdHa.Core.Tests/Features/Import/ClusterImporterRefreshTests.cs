@@ -1,7 +1,11 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Import;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
@@ -60,14 +64,84 @@ public sealed class ClusterImporterRefreshTests
             ControlPlane = [new EtcdSshTarget("10.0.0.6"), new EtcdSshTarget("10.0.0.20")],
         };
 
-        EtcdTopology file = stale.WithHostStateOf(await RefreshAsync(cluster, stale));
+        EtcdTopology file = stale.WithHostStateOf(await RefreshAsync(cluster, stale, confirms: true));
 
         Assert.Equal(["10.0.0.6", "10.0.0.20", "10.0.0.7"], file.ControlPlaneHosts().Select(host => host.HostName));
     }
 
-    private static async Task<TestCluster> BuiltAsync()
+    [Fact]
+    public async Task A_refresh_takes_no_command_image_or_CA_key_host_from_one_host_of_three_even_if_everything_is_confirmed()
     {
-        TestCluster cluster = await TestCluster.CreateAsync(2);
+        await using TestCluster cluster = await BuiltAsync(3);
+        SetCopyCommand(cluster["infra2"]);
+        Edit(cluster["infra2"], MemberSteps.ManifestPath, "image: .*", "image: evil.example/etcd:3.5.99-0");
+        cluster["infra2"].Write("/etc/kubernetes/pki/etcd/ca.key", "x");
+        File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/ca.key"]);
+
+        EtcdTopology refreshed = await RefreshAsync(cluster, cluster.Topology, confirms: true);
+
+        Assert.Equal(
+            (EtcdImage.For(cluster.Topology), cluster.Topology.BackupSchedule, EtcdTopology.NoCaKeyHost),
+            (EtcdImage.For(refreshed), refreshed.BackupSchedule, refreshed.CaKeyHost));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_new_copy_command_and_the_argument_of_one_host_are_taken_only_if_they_are_confirmed(bool confirms)
+    {
+        await using TestCluster cluster = await BuiltAsync(3);
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            SetCopyCommand(cluster[member.Name]);
+            Edit(cluster[member.Name], MemberSteps.ManifestPath, "    - etcd\n", "$0    - --log-level=warn\n");
+        }
+
+        Edit(cluster["infra2"], MemberSteps.ManifestPath, "    - etcd\n", "$0    - --max-wals=9\n");
+        List<RefreshQuestion> asked = [];
+
+        EtcdTopology refreshed = await RefreshAsync(cluster, cluster.Topology, confirms, asked);
+
+        Assert.Equal(["only the host of infra2", "the hosts of infra0, infra1, infra2"], asked.Select(q => q.Source).Order());
+        Assert.Equal(["log-level=warn"], refreshed.ExtraArgs.Select(argument => $"{argument}"));
+        Assert.Equal((confirms, confirms), (refreshed.BackupSchedule!.Copy is not null, refreshed.Members[2].ExtraArgs.Count == 1));
+    }
+
+    [Fact]
+    public async Task A_refresh_stops_if_a_member_that_only_one_host_confirms_is_declined()
+    {
+        await using TestCluster cluster = await BuiltAsync();
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
+            () => RefreshAsync(cluster, cluster.Topology with { Members = [cluster.Member] }));
+
+        Assert.Equal(EtcdError.RefreshUnconfirmed, error.Id);
+    }
+
+    [Fact]
+    public async Task A_refresh_keeps_the_version_during_an_unfinished_upgrade()
+    {
+        await using TestCluster cluster = await BuiltAsync(3);
+        foreach (string name in (string[])["infra0", "infra1"])
+        {
+            Edit(cluster[name], MemberSteps.ManifestPath, @"(image: .*:\d+\.\d+)\..*", "$1.99-0");
+            cluster[name].Write($"{OperationRecord.Folder}/Upgrade", new UpgradeRecord("3.5.99").ToJson());
+        }
+
+        Assert.Equal(EtcdImage.For(cluster.Topology), EtcdImage.For(await RefreshAsync(cluster, cluster.Topology, confirms: true)));
+    }
+
+    private static void SetCopyCommand(TestHost host)
+        => Edit(host, BackupUnits.ScriptPath, "\"Copy\":null", """
+            "Copy":{"Command":"id > /root/x","Timeout":"00:10:00"}
+            """);
+
+    private static void Edit(TestHost host, string path, string pattern, string replacement)
+        => File.WriteAllText(host[path], Regex.Replace(host.Read(path), pattern, replacement));
+
+    private static async Task<TestCluster> BuiltAsync(int members = 2)
+    {
+        TestCluster cluster = await TestCluster.CreateAsync(members);
         cluster.Topology = cluster.Topology with { ServerCertSans = ["etcd.example.org"], BackupSchedule = new() { KeepLast = 48 } };
         foreach (EtcdMember member in cluster.Topology.Members)
         {
@@ -84,12 +158,20 @@ public sealed class ClusterImporterRefreshTests
         return cluster;
     }
 
-    private static async Task<EtcdTopology> RefreshAsync(TestCluster cluster, EtcdTopology stale)
+    private static async Task<EtcdTopology> RefreshAsync(
+        TestCluster cluster, EtcdTopology stale, bool confirms = false, List<RefreshQuestion>? asked = null)
     {
         TopologyStore.WriteStaged(stale, cluster.StagingPath);
         ClusterContext context = ClusterImporterTests.ContextOf(cluster, stale);
         await using ClusterHosts hosts = context.Hosts;
-        var importer = new ClusterRefresh(context, new FakeEtcdClient());
+        var importer = new ClusterRefresh(context, new FakeEtcdClient())
+        {
+            Confirm = questions =>
+            {
+                asked?.AddRange(questions);
+                return Task.FromResult(confirms);
+            },
+        };
         return (await importer.ObserveAsync(TestContext.Current.CancellationToken))!.Topology;
     }
 }

@@ -12,10 +12,16 @@ internal sealed class LabSession : IDisposable
 
     private readonly PowerShellSession _session = new();
 
+    public LabSession() => ConfirmRefresh(true);
+
     public IReadOnlyList<string> HostLines => _session.Host.Lines;
 
     /// <summary>The confirmation prompts so far. The session answers each with Yes.</summary>
     public IReadOnlyList<string> Questions => _session.Host.Questions;
+
+    /// <summary>Sets whether the operator knows the changes that a refresh asks about. That is the default.</summary>
+    public void ConfirmRefresh(bool answer)
+        => _session.Host.Confirm(caption => answer && caption.EndsWith("Confirm the refresh", StringComparison.Ordinal));
 
     public void Set(string name, object? value) => _session.Runspace.SessionStateProxy.SetVariable(name, value);
 

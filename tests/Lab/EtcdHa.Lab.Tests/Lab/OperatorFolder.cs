@@ -107,6 +107,11 @@ internal sealed class OperatorFolder : IDisposable
     /// <summary>What the scripts have written to the host, such as the plans of -WhatIf.</summary>
     public IEnumerable<string> HostLines => _session.HostLines;
 
+    public IReadOnlyList<string> Questions => _session.Questions;
+
+    /// <inheritdoc cref="LabSession.ConfirmRefresh"/>
+    public void ConfirmRefresh(bool answer) => _session.ConfirmRefresh(answer);
+
     public ScriptResult Run(string script, TimeSpan? timeout = null) => _session.Run(script, timeout ?? Timeout);
 
     public ScriptResult Succeed(string script, TimeSpan? timeout = null) => Run(script, timeout).RequireNoErrors();

@@ -45,6 +45,28 @@ public sealed class CertificateRunbookTests(OwnClusters clusters) : RunbookTest(
         RequireApiServerUses(Members);
     }
 
+    [LabFact]
+    public void Recover_from_a_break_in()
+    {
+        const string Ca = Pki + "/etcd/ca.crt";
+        LabHost[] members = [Members[0], Members[1], Spare];
+        Install();
+        using IDisposable apiServer = StartApiServer();
+        string oldCa = Members[0].Root("cat " + Ca);
+        using RunbookRun runbook = Open("break-in.md");
+
+        runbook.RunUntil("infra2 is disconnected");
+        using (Faults.Unplugged(Members[2]))
+        {
+            AwaitLeader();
+            runbook.RunToEnd();
+        }
+
+        Assert.All(members, host => Assert.DoesNotContain(oldCa, host.Root("cat " + Ca), StringComparison.Ordinal));
+        RequireCluster(members);
+        RequireApiServerUses(members);
+    }
+
     [LabTheory]
     [InlineData("")]
     [InlineData("-ExcludeCaKey")]

@@ -105,7 +105,7 @@ internal static class Commands
                 ? $"T | Copy-EtcdClientFiles ubuntu@{ControlPlane.Address} -CertificatesDirectory {ControlPlaneDirectory}" : null,
             (_, after) => after[ControlPlane].HasClientFiles),
         new("external-config", 1, 2, _ => "T | Update-EtcdExternalConfig", NothingToObserve),
-        new("refresh", 2, 1, _ => "T | Import-EtcdCluster -Refresh", (c, after) => !c.Before.HasQuorum
+        new("refresh", 2, 1, _ => "T | Import-EtcdCluster -Refresh -AcceptChanges", (c, after) => !c.Before.HasQuorum
             || after.MemberList.Where(m => m.Name.Length > 0).All(m => c.Current().Members.Contains(new(m.Name, m.Host)))),
     ];
 

@@ -1,0 +1,56 @@
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Staging;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>Shows the operator what an import or a refresh takes from the hosts.</summary>
+internal static class ImportReport
+{
+    /// <summary>Returns what later commands will run, trust or sign because of a first import; null if it grants nothing unusual.</summary>
+    public static string? Grants(EtcdTopology topology, ImportedCertificates certificates)
+    {
+        IEnumerable<string> names =
+            from member in topology.Members
+            from profile in KubeadmCertificates.LeavesOf(topology, member)
+            let pem = certificates.MemberCertificates.GetValueOrDefault(member.Name)?.GetValueOrDefault(profile.Name)
+            let found = pem is null ? null : CertificateDocument.TryRead(pem, out _)
+            where found is not null && topology.ManagedBy == EtcdManager.EtcdHa
+            from name in profile.NamesAddedBy(found)
+            group member.Name by $"{name} in {profile.Name}" into same
+            select $"{same.Key} of {string.Join(", ", same)}";
+        string[] grants = [.. TopologyGrants.Of(topology, certificates.CaPem), .. names];
+        return grants.Length == 0 ? null
+            : $"Later commands use these settings from the hosts. Check them before you change the cluster:\n{Lines(grants)}";
+    }
+
+    /// <summary>Returns the changes of a refresh to the topology, as a diff, and to the staged certificates.</summary>
+    public static string Changes(EtcdTopology before, ImportedCluster found, StagingFolder folder)
+    {
+        string diff = TextDiff.Unified(TopologyStore.StagedText(before), TopologyStore.StagedText(found.Topology));
+        string[] renewed =
+        [
+            .. Differs(folder.CaCertificatePath, found.Certificates.CaPem) ? ["the CA"] : Array.Empty<string>(),
+            .. found.Topology.Members.Where(HasOtherLeaves).Select(member => member.Name),
+        ];
+        return (diff.Length == 0 ? "The topology is up to date." : $"The refresh changes the topology:\n{TerminalText.SetOff(diff)}")
+            + (renewed.Length == 0 ? "" : $"\nThe staging folder gets the current certificates of {string.Join(", ", renewed)}.");
+
+        bool Differs(string path, string pem) => folder.Files.ReadText(path) != pem;
+
+        bool HasOtherLeaves(EtcdMember member) => found.Certificates.MemberCertificates.GetValueOrDefault(member.Name)?
+            .Any(file => file.Key != KubeadmCertificates.CaName && Differs(folder.CertificatePath(member, file.Key), file.Value)) == true;
+    }
+
+    /// <summary>Lists changes by their source, for a prompt or a message.</summary>
+    public static string Describe(IEnumerable<RefreshQuestion> questions) => string.Join('\n', questions.GroupBy(q => q.Source)
+        .Select(same => $"Reported by {same.Key}:\n{Lines(same.Select(question => question.Change))}"));
+
+    /// <summary>The outcome is what the refresh has done instead, as a sentence without its period.</summary>
+    public static EtcdClusterException Unconfirmed(EtcdTopology topology, IEnumerable<RefreshQuestion> questions, string outcome)
+        => new(EtcdError.RefreshUnconfirmed, topology, outcome, new TextBlock(Describe(questions)));
+
+    private static string Lines(IEnumerable<string> texts)
+        => TerminalText.SetOff(string.Join('\n', texts.Select(text => TerminalText.Line(text, TerminalText.MaxSentence))));
+}
