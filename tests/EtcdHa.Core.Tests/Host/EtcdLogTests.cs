@@ -71,7 +71,7 @@ public sealed class EtcdLogTests
         Assert.Equal("", Of());
         Assert.Equal("{\"level\":\"fatal\",\"msg\":\"cut", Of("{\"level\":\"fatal\",\"msg\":\"cut"));
         Assert.Equal("[1]", Of("[1]"));
-        Assert.Equal("a\u0007b".Replace("\u0007", "", StringComparison.Ordinal), Of("a\u0007b"));
+        Assert.Equal("a\uFFFDb", Of("a\u0007b"));
     }
 
     [Fact]

@@ -67,13 +67,13 @@ internal static class DriftFindings
     {
         if (!isNewer)
         {
-            return [FindCause(host), Install(advice)];
+            return [Proposals.FindCause(host.Member), Install(advice)];
         }
 
         string image = EtcdImage.For(advice.Facts.Topology);
         return
         [
-            FindCause(host),
+            Proposals.FindCause(host.Member),
             advice.Commands.OnCluster("Upgrade the other members too.", "Update-EtcdCluster", ClusterOperation.Upgrade)
                 .With("EtcdVersion", $"{host.Version}").If(EtcdActionCondition.ChangedElsewhere, $"{host.Member} was upgraded on purpose"),
             Proposals.Manual($"Set the image in {MemberSteps.ManifestPath} on {host.Member} to {image}.", host.Member)
@@ -99,7 +99,7 @@ internal static class DriftFindings
                     + (own.Copy is { } copy && copy != desired?.Copy ? $". It copies the backups {TopologyGrants.Describe(copy)}" : "");
                 Proposal overwrite = Overwrite(advice, host.Member, own).When(usual.Value == desired || !usual.IsMajority)
                     .If(EtcdActionCondition.ChangeIsUnwanted, $"the schedule of {host.Member} is not wanted");
-                yield return advice.Finding(HostsDiffer, Warning, host.Member.Name, evidence, FindCause(host), overwrite);
+                yield return advice.Finding(HostsDiffer, Warning, host.Member.Name, evidence, Proposals.FindCause(host.Member), overwrite);
             }
         }
     }
@@ -126,9 +126,6 @@ internal static class DriftFindings
             _ => register,
         };
     }
-
-    private static Proposal FindCause(InspectedHost host) => Proposals.Manual(
-        $"Find out who has changed the host of {host.Member}. If it was nobody in your team, see about_EtcdHa_BreakIn.", host.Member);
 
     private static IEnumerable<EtcdFinding> OfFiles(Advice advice)
     {

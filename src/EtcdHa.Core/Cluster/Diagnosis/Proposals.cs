@@ -30,6 +30,10 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public static Proposal Manual(string description, params IReadOnlyList<EtcdMember> members) => new(description) { Members = members };
 
+    /// <summary>Returns the first step for a host that alone differs from the others.</summary>
+    public static Proposal FindCause(EtcdMember member)
+        => Manual($"Find out who has changed the host of {member}. If it was nobody in your team, see about_EtcdHa_BreakIn.", member);
+
     public static string HostsOf(IReadOnlyList<EtcdMember> members) => $"the {(members.Count == 1 ? "host" : "hosts")} of {Names(members)}";
 
     public static Proposal Reconnect(params IReadOnlyList<EtcdMember> members)

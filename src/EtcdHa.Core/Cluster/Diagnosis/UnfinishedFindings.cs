@@ -103,6 +103,7 @@ internal static class UnfinishedFindings
         yield return advice.Finding(
             UpgradeUnfinished, Warning, null,
             $"{(goesBack ? "a downgrade" : "an upgrade")} is unfinished"
+                + (recorded is not null && facts.DoubtAbout(recorded) is { } doubt ? $" ({doubt})" : "")
                 + (versions.Length > 0 ? $"; the members run etcd {string.Join(" and ", versions.AsEnumerable())}" : ""),
             isDowngrade ? finish.With("Downgrade", true) : finish,
             advice.Commands.RollBackUpgrade().When(versions.Length > 1));
@@ -122,11 +123,15 @@ internal static class UnfinishedFindings
         }
         else if (UnfinishedRule.RecordedRotation(cluster) is { } recorded)
         {
+            Proposal resume = Proposals.Manual(
+                "Run Get-EtcdCluster with the staging folder in which the CA rotation was started. If that folder is lost, run "
+                + "Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder.");
+            RotationRecord? record = cluster.MostRecorded<RotationRecord>(cluster.Members);
+            InspectedHost[] claimants = record is null || cluster.DoubtAbout(record) is null ? []
+                : [.. cluster.Members.Where(host => host.Recorded(OperationKind.CaRotation) == record)];
             yield return advice.Finding(
                 CaRotationUnfinished, Warning, null, $"a CA rotation from another staging folder is unfinished: {recorded}",
-                Proposals.Manual(
-                    "Run Get-EtcdCluster with the staging folder in which the CA rotation was started. If that folder is lost, run "
-                    + "Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder."));
+                [.. claimants.Select(host => Proposals.FindCause(host.Member)), IfStarted(advice, resume, record)]);
         }
     }
 

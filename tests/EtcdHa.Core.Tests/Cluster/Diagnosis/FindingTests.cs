@@ -325,6 +325,20 @@ public sealed class FindingTests
     }
 
     [Fact]
+    public void An_address_that_only_one_host_has_recorded_is_a_question()
+    {
+        ClusterFacts removed = ModelFacts.Of(new([Up, Up, Up with { Role = Role.Removed }]));
+        var record = new MemberChangeRecord(MemberAction.Repair, "infra2", "10.0.0.66");
+        InspectedHost Recording(InspectedHost host) => host with { Operations = [record] };
+
+        Assert.Equal(EtcdActionCondition.ChangedElsewhere, ConditionOf(WithLastHost(removed, Recording)));
+        Assert.Equal(EtcdActionCondition.None, ConditionOf(WithHosts(removed, Recording)));
+
+        static EtcdActionCondition ConditionOf(ClusterFacts facts)
+            => ClusterDiagnosis.Of(facts).Single(f => f.Id == MemberChangeUnfinished).Actions[0].Condition;
+    }
+
+    [Fact]
     public void The_command_that_finishes_a_downgrade_has_all_of_its_recorded_parameters()
     {
         string recorded = new UpgradeRecord("3.5.16", "v1.33.13", IsDowngrade: true).ToJson();

@@ -1,6 +1,11 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Pki;
+using Org.BouncyCastle.Asn1;
+using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Crypto;
+using Org.BouncyCastle.Crypto.Operators;
+using Org.BouncyCastle.Security;
 
 namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
@@ -113,6 +118,39 @@ public sealed class EtcdClientCredentialsTests : IDisposable
 
         Assert.Null(FaultOfServer(intermediate, trusting));
         Assert.Null(CertificateFault.OfClient(trusting, DateTimeOffset.UtcNow));
+    }
+
+    [Theory]
+    [InlineData("SHA256withRSA", true)]
+    [InlineData("SHA1withRSA", true)]
+    [InlineData("SHA256withRSAandMGF1", true)]
+    [InlineData("MD5withRSA", false)]
+    [InlineData("RIPEMD128withRSA", false)]
+    [InlineData("SHA224withRSA", false)]
+    public void Only_listed_signature_algorithms_are_accepted(string algorithm, bool isAccepted)
+    {
+        using var rsa = RSA.Create(2048);
+        AsymmetricCipherKeyPair keys = DotNetUtilities.GetRsaKeyPair(rsa);
+        var ca = Sign("CN=ca", "SHA256withRSA", X509Extensions.BasicConstraints, new BasicConstraints(true));
+        var names = new GeneralNames(new GeneralName(GeneralName.IPAddress, "10.0.0.6"));
+
+        string? fault = CertificateFault.OfServer(
+            [Sign("CN=infra0", algorithm, X509Extensions.SubjectAlternativeName, names)], [ca], "10.0.0.6", DateTimeOffset.UtcNow);
+
+        Assert.Equal(isAccepted, fault is null);
+
+        Org.BouncyCastle.X509.X509Certificate Sign(string subject, string signature, DerObjectIdentifier extension, Asn1Encodable value)
+        {
+            var generator = new Org.BouncyCastle.X509.X509V3CertificateGenerator();
+            generator.SetSerialNumber(Org.BouncyCastle.Math.BigInteger.One);
+            generator.SetIssuerDN(new("CN=ca"));
+            generator.SetSubjectDN(new(subject));
+            generator.SetNotBefore(DateTime.UtcNow.AddDays(-1));
+            generator.SetNotAfter(DateTime.UtcNow.AddDays(1));
+            generator.SetPublicKey(keys.Public);
+            generator.AddExtension(extension, critical: false, value);
+            return generator.Generate(new Asn1SignatureFactory(signature, keys.Private));
+        }
     }
 
     private static string? FaultOfServer(TestCa issuer, EtcdClientCredentials trusting)

@@ -93,7 +93,7 @@ public sealed class OtherToolInstructionsTests
 
         string text = ManagerRule.Instructions(facts, new ChangeMemberRequest(Members[0], Members[0] with { Address = "10.0.1.6" }));
 
-        Wording.Mentions(text, "cd /etc/kubernetes/pki/etcd ", "member update 1 --peer-urls https://10.0.1.6:2380");
+        Wording.Mentions(text, "cd /etc/kubernetes/pki/etcd ", """{"ID":"1","peerURLs":["https://10.0.1.6:2380"]}""", "/member/update");
         Assert.DoesNotContain("kubeadm reset", text, StringComparison.Ordinal);
     }
 

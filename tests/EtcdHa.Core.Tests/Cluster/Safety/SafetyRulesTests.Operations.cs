@@ -301,7 +301,8 @@ public sealed partial class SafetyRulesTests
     {
         EtcdBackupScheduleSettings own = new(), changed = new() { Interval = TimeSpan.FromHours(1) };
         ClusterFacts withoutTimers = WithQuorum(Facts(Three with { BackupSchedule = own }));
-        ClusterFacts facts = With(withoutTimers, Host(Three, 0) with { AppliedSettings = new(false, changed) });
+        ClusterFacts onOneHost = With(withoutTimers, Host(Three, 0) with { AppliedSettings = new(false, changed) });
+        ClusterFacts facts = With(onOneHost, Host(Three, 2) with { AppliedSettings = new(false, changed) });
 
         AssertRefuses(
             FreshnessRule.OfContent,
@@ -309,6 +310,7 @@ public sealed partial class SafetyRulesTests
             Stale,
             [Install, ScheduleBackups, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, Restore]);
         AssertAllows(FreshnessRule.OfContent, withoutTimers);
+        AssertAllows(FreshnessRule.OfContent, onOneHost);
         AssertAllows(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Topology = Three } });
         AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 1) with { AppliedSettings = new(false, own) }));
     }
@@ -320,8 +322,11 @@ public sealed partial class SafetyRulesTests
         InspectedHost patched = Host(Three with { ImageTag = "3.5.30-0" }, 0);
         ClusterFacts facts = With(Healthy(), patched);
 
-        AssertRefuses(FreshnessRule.OfContent, facts, Stale, writing);
-        AssertRefuses(FreshnessRule.OfContent, With(facts, Stopped(patched)), Stale, writing);
+        ClusterOperation[] exceptItsRepair = [.. writing.Except([RepairMember])];
+        AssertRefuses(FreshnessRule.OfContent, With(facts, Host(Three with { ImageTag = "3.5.30-0" }, 1)), Stale, writing, target: 2);
+        AssertRefuses(FreshnessRule.OfContent, facts, "HostVersionNewer", writing, target: 2);
+        AssertRefuses(FreshnessRule.OfContent, facts, "HostVersionNewer", exceptItsRepair, target: 0);
+        AssertRefuses(FreshnessRule.OfContent, With(facts, Stopped(patched)), "HostVersionNewer", writing, target: 2);
         AssertAllows(FreshnessRule.OfContent, With(facts, Edit(patched, e => e with { Own = [] })));
         AssertAllows(FreshnessRule.OfContent, With(facts, Recording(patched, OperationKind.Upgrade)));
         AssertAllows(FreshnessRule.OfContent, facts with { Topology = Three with { ClusterId = null }, RunningClusterId = null });

@@ -185,7 +185,7 @@ public sealed class ManifestImportTests
     public void An_unsupported_manifest_is_refused_and_the_error_names_the_value(string theirs, string other, string what)
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
-        members[0] = members[0] with { Manifest = members[0].Manifest.Replace(theirs, other, StringComparison.Ordinal) };
+        members = [.. members.Select(m => m with { Manifest = m.Manifest.Replace(theirs, other, StringComparison.Ordinal) })];
 
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(members, new()));
 

@@ -35,7 +35,7 @@ public sealed class TextDiffTests
     [InlineData("  - password: 'x'", "-  - password: (redacted)")]
     [InlineData("      value: etcd-cluster-1", "-      value: etcd-cluster-1")]
     [InlineData("    - --initial-cluster-token=abc", "-    - --initial-cluster-token=abc")]
-    [InlineData("Environment=HTTPS_PROXY=http://u:sesame@proxy:3128", "-Environment=HTTPS_PROXY=http://u:(redacted)@proxy:3128")]
+    [InlineData("Environment=HTTPS_PROXY=http://u:sesame@proxy:3128", "-Environment=HTTPS_PROXY=http://(redacted)@proxy:3128")]
     [InlineData("Environment=\"REGISTRY_TOKEN=sesame\" A=b", "-Environment=\"REGISTRY_TOKEN=(redacted)")]
     [InlineData("Environment=\"X_PASSWORD=two words\"", "-Environment=\"X_PASSWORD=(redacted)")]
     [InlineData("Environment=aws_secret_access_key=\"abc\"", "-Environment=aws_secret_access_key=(redacted)")]

@@ -1,8 +1,10 @@
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.Certificates;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Engine;
 
 namespace EtcdHa.Core.Tests.Features.Certificates;
@@ -34,6 +36,30 @@ public sealed class CertificateRenewalTests
         });
         await cluster.RequireHealthyAsync();
         Assert.Empty(await cluster.RenewAsync(within: TimeSpan.FromDays(30)));
+    }
+
+    // The certificate has the real CA's signature, as a copy of another client's certificate would.
+    [Fact]
+    public async Task A_renewal_does_not_sign_the_names_that_only_the_host_has()
+    {
+        const string Name = KubeadmCertificates.ApiServerClientName;
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        EtcdMember member = cluster.Topology.Members[0];
+        CertificateProfile own = KubeadmCertificates.LeafOf(cluster.Topology, member, Name);
+        var ca = new PemWithKey(own, File.ReadAllText(cluster.Folder.CaCertificatePath), File.ReadAllBytes(cluster.Folder.CaKeyPath));
+        PemWithKey other = Make.Leaf(ca, own with { CommonName = "root", DnsNames = ["evil.example"] }, DateTimeOffset.UtcNow);
+        cluster[0].Write($"{Pki}{Name}.crt", other.Pem);
+
+        await cluster.RenewAsync(names: [Name]);
+
+        Assert.Empty(own.NamesAddedBy(CertificateDocument.TryRead(cluster[0].Read($"{Pki}{Name}.crt"), out _)!));
+        Assert.Contains("CN=root", Assert.Single(cluster.Warnings), StringComparison.Ordinal);
+
+        cluster[0].Write($"{Pki}{Name}.crt", other.Pem);
+        File.Delete(cluster.Folder.CertificatePath(member, Name));
+        await cluster.RenewAsync(names: [Name]);
+
+        Assert.Equal(EtcdError.RenewalNamesUnconfirmed, Assert.IsType<EtcdCertificateException>(cluster.Failures[member.Name]).Id);
     }
 
     [Fact]

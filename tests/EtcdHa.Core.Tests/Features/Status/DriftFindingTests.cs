@@ -22,7 +22,22 @@ public sealed class DriftFindingTests
         EtcdFinding finding = Assert.Single(Problems(WithOtherImage(ModelFacts.Of(DetailedFacts.Model))));
 
         Assert.Equal((ImageDiffers, "infra2"), (finding.Id, finding.Member));
-        Assert.Equal("Import-EtcdCluster", finding.Actions[0].Cmdlet);
+        Assert.Equal(["", "Install-EtcdCluster"], finding.Actions.Select(action => action.Cmdlet));
+    }
+
+    [Fact]
+    public void A_newer_image_or_a_copy_command_on_one_host_is_a_finding_that_recommends_no_refresh()
+    {
+        ClusterFacts facts = OnLast(ModelFacts.Of(DetailedFacts.Model), host => host with
+        {
+            Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace("etcd:3.5.16-0", "etcd:3.5.99-0", StringComparison.Ordinal) },
+            AppliedSettings = new(HasCaKey: false, new() { Copy = new() { Command = "id" } }),
+        });
+
+        IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
+
+        Assert.Equal([(ImageDiffers, "infra2"), (HostsDiffer, "infra2")], Problems(facts).Select(f => (f.Id, f.Member)));
+        Assert.DoesNotContain(findings.SelectMany(finding => finding.Actions), action => action.Cmdlet == "Import-EtcdCluster");
     }
 
     [Theory]

@@ -28,7 +28,7 @@ public sealed class KubeletJournalTests
 
     [Fact]
     public void Control_characters_do_not_reach_the_terminal()
-        => Assert.Equal("a[31mb", KubeletJournal.Excerpt("E1127 05:19:51.750000    1 run.go:74] a\u001b[31mb\u0007\n"));
+        => Assert.Equal("a\uFFFD[31mb\uFFFD", KubeletJournal.Excerpt("E1127 05:19:51.750000    1 run.go:74] a\u001b[31mb\u0007\n"));
 
     [Theory]
     [InlineData("")]

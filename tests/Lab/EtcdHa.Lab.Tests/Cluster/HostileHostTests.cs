@@ -23,9 +23,9 @@ public sealed class HostileHostTests(OwnClusters clusters)
             -addext basicConstraints=CA:FALSE -keyout apiserver-etcd-client.key -out apiserver-etcd-client.crt
         """;
 
-    // With the kubelet stopped, etcd keeps running although its manifest changes.
+    // With the kubelet frozen, etcd keeps running although its manifest changes.
     private const string Blocking = $$"""
-        systemctl stop kubelet
+        kill -STOP $(systemctl show -p MainPID --value kubelet)
         cp /etc/kubernetes/manifests/etcd.yaml {{Pki}}/etcd/ca.crt /root
         cat /root/own.crt >> {{Pki}}/etcd/ca.crt
         sed -i -e 's|image: .*|image: {{Marker}}.example/etcd:3.5.99-0|' -e 's|^    - etcd$|&\n    - "--log-outputs=x\\n{{Marker}}"|' \
@@ -73,7 +73,12 @@ public sealed class HostileHostTests(OwnClusters clusters)
             finding => finding is { Id: EtcdFindingId.ImageDiffers, Member: "infra2" });
 
         // The attacker must let the commands run to gain anything from them.
-        hostile.Root($"cp /root/etcd.yaml /etc/kubernetes/manifests; cp /root/ca.crt {Pki}/etcd; systemctl start kubelet\n{Lasting}");
+        hostile.Root($"""
+            cp /root/etcd.yaml /etc/kubernetes/manifests
+            cp /root/ca.crt {Pki}/etcd
+            kill -CONT $(systemctl show -p MainPID --value kubelet)
+            {Lasting}
+            """);
         folder.Run("T | Confirm-EtcdClusterData -ClusterName 'infra0,infra1,infra2'");
         folder.Succeed("T | Update-EtcdCertificate -Within 45d");
         RequireContained();

@@ -71,7 +71,7 @@ public sealed class SshAgentTests
 
         SshAgentIdentity identity = Assert.Single(SshAgentMessages.Identities(answer));
 
-        Assert.Equal(("ssh-ed25519", "me@host [31m"), (identity.Key.Type, identity.Comment));
+        Assert.Equal(("ssh-ed25519", "me@host\uFFFD[31m"), (identity.Key.Type, identity.Comment));
     }
 
     [Theory]
