@@ -121,7 +121,7 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
             {
                 output = RunOnHosts(hosts, ShellAdvice.WithoutKubeadm(line.Text));
             }
-            else if (line.Text.Contains(" to /var/tmp/snapshot.db on ", StringComparison.Ordinal))
+            else if (line.Text.Contains(" to /root/etcd-snapshot.db on ", StringComparison.Ordinal))
             {
                 CopySource(step, hosts);
             }
@@ -147,8 +147,8 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
         string content = restore.SourceMember is { } member
             ? cluster.Live.Single(host => host.Name == member).Root("base64 -w0 /var/lib/etcd/member/snap/db")
             : Convert.ToBase64String(File.ReadAllBytes(SnapshotFile));
-        Parallel.ForEach(hosts, host => host.Root($"base64 -d > /var/tmp/snapshot.db <<END\n{content}\nEND"));
-        transcript.Add($"The operator copies the data of {restore.SourceMember ?? Snapshot} to /var/tmp/snapshot.db.");
+        Parallel.ForEach(hosts, host => host.Root($"base64 -d > /root/etcd-snapshot.db <<END\n{content}\nEND"));
+        transcript.Add($"The operator copies the data of {restore.SourceMember ?? Snapshot} to /root/etcd-snapshot.db.");
     }
 
     // Returns the output on the last host.

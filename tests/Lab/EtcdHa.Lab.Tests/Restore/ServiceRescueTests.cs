@@ -31,7 +31,7 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
         Assert.StartsWith("ManagedByOtherTool,", refusal.FullyQualifiedErrorId, StringComparison.Ordinal);
         string instructions = refusal.ErrorDetails.RecommendedAction;
         string snapshot = Convert.ToBase64String(File.ReadAllBytes(backup.Path));
-        Parallel.ForEach(left, host => host.Root($"echo {snapshot} | base64 -d > /var/tmp/snapshot.db"));
+        Parallel.ForEach(left, host => host.Root($"echo {snapshot} | base64 -d > /root/etcd-snapshot.db"));
         ShellAdvice.Follow(instructions, left);
 
         Assert.All(left, host => Assert.Equal("yes", host.Root($"until {Client(host)} get kept --print-value-only; do sleep 0.5; done")));
