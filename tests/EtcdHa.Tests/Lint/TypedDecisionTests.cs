@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Errors;
 using EtcdHa.Tests.Engine;
 

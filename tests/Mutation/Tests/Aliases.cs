@@ -1,3 +1,5 @@
+using EtcdHa.Core.Cluster.Managers;
+
 // The tests use the mutated copies of these types, not the originals in EtcdHa.Core.
 extern alias rules;
 

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Host;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
-using EtcdHa.Core.Features.Preflight;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.CaRotation;

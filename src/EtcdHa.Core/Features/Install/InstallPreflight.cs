@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
@@ -59,7 +60,7 @@ internal static class InstallPreflight
         Task<IReadOnlyList<EtcdHostCheck>> CheckAsync() => HostPreflight.RunAsync(
             request.Topology,
             [.. checkedHosts.Select(host => host with { Known = known?.First(f => f.Member.Name == host.Member.Name).Answer })],
-            new PreflightOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true),
+            new CheckOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true),
             context.Clock,
             text => context.Events.Progress(null, text),
             cancellationToken);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
@@ -10,7 +11,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Maintenance;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Features.Uninstall;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;

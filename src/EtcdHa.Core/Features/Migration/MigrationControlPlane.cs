@@ -1,4 +1,5 @@
 using System.Net;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
@@ -6,7 +7,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Migration;

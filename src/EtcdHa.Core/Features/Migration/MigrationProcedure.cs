@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -5,7 +6,6 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Features.Membership;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Staging;

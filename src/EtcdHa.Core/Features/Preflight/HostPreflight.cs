@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Core.Features.Preflight;
@@ -17,7 +18,7 @@ internal static class HostPreflight
     /// are still checked. Only <see cref="EtcdCheckSeverity.Error"/> prevents an installation.</returns>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is unknown, so the etcd image cannot be determined.</exception>
     public static async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(
-        EtcdTopology topology, IReadOnlyList<PreflightHost> hosts, PreflightOptions options, TimeProvider clock, Action<string> progress,
+        EtcdTopology topology, IReadOnlyList<PreflightHost> hosts, CheckOptions options, TimeProvider clock, Action<string> progress,
         CancellationToken cancellationToken)
     {
         EtcdImage.For(topology);
@@ -60,7 +61,7 @@ internal static class HostPreflight
         });
     }
 
-    private static EtcdHostCheck Row(PreflightSubject subject, CheckResult result) => new()
+    private static EtcdHostCheck Row(CheckSubject subject, CheckResult result) => new()
     {
         Topology = subject.Topology,
         Member = subject.Member,

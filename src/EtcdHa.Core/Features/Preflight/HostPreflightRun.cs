@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using System.Net;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>Runs the preflight queries on one host and collects the results.</summary>
-internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subject, string marker, TimeProvider clock)
+internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject, string marker, TimeProvider clock)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
@@ -26,7 +27,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
     private RemoteAnswer _probe = new(host.HostName, "");
     private RemoteAnswer _stopped = new(host.HostName, "");
 
-    public PreflightSubject Subject => subject;
+    public CheckSubject Subject => subject;
 
     public HostAnswer? Inspection { get; private set; }
     public ClockSample? Clock { get; private set; }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -25,7 +26,7 @@ internal static class TemporaryListener
     /// Starts the listener and prints its ports. A host with an etcd manifest gets no listener, so that the ports stay free for etcd.
     /// setsid keeps the listener running after sudo has exited.
     /// </summary>
-    public static string Script(PreflightSubject subject, string marker) => $$"""
+    public static string Script(CheckSubject subject, string marker) => $$"""
         [ ! -e {{PosixShell.Quote(MemberSteps.ManifestPath)}} ] || exit 0
         for program in systemd-socket-activate /usr/lib/systemd/systemd-activate /lib/systemd/systemd-activate; do
             if command -v "$program" >/dev/null; then break; else program=; fi
@@ -79,7 +80,7 @@ internal static class TemporaryListener
             + string.Create(CultureInfo.InvariantCulture, $"marked | grep -qx {processId} || exit 0\n") + StopScript(MarkerPrefix),
         answer => answer.Value("listener-was") is not null);
 
-    public static int[] Ports(PreflightSubject subject)
+    public static int[] Ports(CheckSubject subject)
         => [subject.Member.EffectiveClientPort(subject.Topology), subject.Member.EffectivePeerPort(subject.Topology)];
 
     // The format of /proc/net/tcp: hex, as four-byte words in host byte order.

@@ -1,9 +1,9 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using static EtcdHa.Core.Features.Upgrade.ClusterUpgrade;
@@ -262,7 +262,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
     {
         var check = new DiskSpaceCheck();
         var noFiles = new ExpectedFiles(stagingPath, IncludesCaKey: false, null, null, new Dictionary<string, StagedKey>());
-        var subject = new PreflightSubject(Now, member, member.Name, noFiles, new PreflightOptions(), default);
+        var subject = new CheckSubject(Now, member, member.Name, noFiles, new CheckOptions(), default);
         return new("", answer => [.. check.Evaluate(subject, answer)]) { Needs = [check.Query(subject)] };
     }
 

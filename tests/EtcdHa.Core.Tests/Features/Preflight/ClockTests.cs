@@ -1,4 +1,4 @@
-using EtcdHa.Core.Features.Preflight;
+using EtcdHa.Core.Cluster.Checks;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;

@@ -1,5 +1,5 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Tests.Host.DataDirectory;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 
@@ -54,7 +54,7 @@ public sealed class DataDirectoryCheckTests
         string lines, Func<EtcdTopology, EtcdTopology>? change = null, bool isBuilt = false, EtcdStaleData how = EtcdStaleData.Refuse)
     {
         CheckResult result = Assert.Single(new DataDirectoryCheck().Evaluate(
-            Subject(change: change) with { Options = new PreflightOptions(StaleData: how) },
+            Subject(change: change) with { Options = new CheckOptions(StaleData: how) },
             isBuilt ? Facts(lines, null, (MemberSteps.ManifestPath, File())) : Facts(lines)));
         Line(result);
         return (result.Severity, (EtcdDataOwner)result.Value!);

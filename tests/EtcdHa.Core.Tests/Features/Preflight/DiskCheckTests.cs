@@ -1,5 +1,5 @@
 using System.Globalization;
-using EtcdHa.Core.Features.Preflight;
+using EtcdHa.Core.Cluster.Checks;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
 
 namespace EtcdHa.Core.Tests.Features.Preflight;

@@ -1,6 +1,6 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using EtcdHa.Core.Tests.Documents.Pki;
@@ -20,8 +20,8 @@ internal static class HostCheckSamples
     private static readonly ExpectedFiles NoStaging = new(null, true, null, null, new Dictionary<string, StagedKey>());
 
     /// <summary>infra0 of the kubeadm guide's cluster, with Kubernetes 1.33 and a token.</summary>
-    public static PreflightSubject Subject(
-        PreflightOptions? options = null, Func<EtcdTopology, EtcdTopology>? change = null, ExpectedFiles? expected = null)
+    public static CheckSubject Subject(
+        CheckOptions? options = null, Func<EtcdTopology, EtcdTopology>? change = null, ExpectedFiles? expected = null)
     {
         EtcdTopology topology = Samples.Guide("v1.33.13") with { InitialClusterToken = "this-build" };
         topology = change?.Invoke(topology) ?? topology;
@@ -77,6 +77,6 @@ internal static class HostCheckSamples
         Wording.Approve(lines);
     }
 
-    public static string Only(IHostCheck check, string lines, UnitState? kubelet = null, PreflightSubject? subject = null)
+    public static string Only(IHostCheck check, string lines, UnitState? kubelet = null, CheckSubject? subject = null)
         => Line(Assert.Single(check.Evaluate(subject ?? Subject(), Facts(lines, kubelet))));
 }

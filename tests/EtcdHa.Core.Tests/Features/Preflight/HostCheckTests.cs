@@ -1,9 +1,9 @@
 using System.Text;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
@@ -213,7 +213,7 @@ public sealed class HostCheckTests
     [Fact]
     public void Fault11_A_manifest_that_differs_is_a_warning_and_a_directory_in_its_place_is_an_error()
     {
-        PreflightSubject subject = Subject();
+        CheckSubject subject = Subject();
         string own = EtcdManifest.Write(subject.Topology, subject.Member);
         ApproveFinding(EtcdCheckSeverity.Passed, OfManifest(own));
         ApproveFinding(EtcdCheckSeverity.Passed, OfManifest(FlagOrderTests.Reordered(own, 0)));

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Host.DataDirectory;

@@ -1,5 +1,5 @@
 using System.Net;
-using EtcdHa.Core.Features.Preflight;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Configuration.Topology;
 using static EtcdHa.Core.Tests.Features.Preflight.HostCheckSamples;
@@ -143,7 +143,7 @@ public sealed class NetworkCheckTests
     public void Fault25_A_missing_image_is_a_warning_unless_its_registry_is_reachable(string answer, EtcdCheckSeverity severity)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
-        PreflightSubject subject = Subject(change: t => t with { ImageTag = "3.5.24-0" });
+        CheckSubject subject = Subject(change: t => t with { ImageTag = "3.5.24-0" });
         Assert.Contains(
             "crictl --runtime-endpoint unix:///run/containerd/containerd.sock",
             ImageCheck.Script(subject, facts),

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Tests.Configuration.Topology;
@@ -31,7 +32,7 @@ public abstract class PreflightTest
     }
 
     private protected static async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(
-        EtcdTopology topology, PreflightOptions? options = null, CancellationToken? cancellationToken = null, params PreflightHost[] hosts)
+        EtcdTopology topology, CheckOptions? options = null, CancellationToken? cancellationToken = null, params PreflightHost[] hosts)
         => await HostPreflight.RunAsync(
             topology, hosts, options ?? new(SkipDiskLatency: true), TimeProvider.System, _ => { },
             cancellationToken ?? TestContext.Current.CancellationToken);

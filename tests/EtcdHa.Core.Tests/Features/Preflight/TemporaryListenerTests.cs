@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Documents.Pki;
@@ -16,7 +17,7 @@ public sealed class TemporaryListenerTests : PreflightTest
     {
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost host = await TestHost.CreateAsync();
-        PreflightSubject subject = Subject(address);
+        CheckSubject subject = Subject(address);
         string marker = "etcdha-preflight-" + Guid.NewGuid().ToString("N");
 
         string started = await RunAsync(host, TemporaryListener.Script(subject, marker));
@@ -45,7 +46,7 @@ public sealed class TemporaryListenerTests : PreflightTest
     {
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost host = await TestHost.CreateAsync();
-        PreflightSubject subject = Subject("127.0.0.9");
+        CheckSubject subject = Subject("127.0.0.9");
         string marker = "etcdha-preflight-" + Guid.NewGuid().ToString("N");
         string script = TemporaryListener.Script(subject, marker);
         Assert.Contains("timeout 45 ", script, StringComparison.Ordinal);
@@ -56,7 +57,7 @@ public sealed class TemporaryListenerTests : PreflightTest
         Assert.Contains("listener-was|ended", await RunAsync(host, TemporaryListener.StopScript(marker)), StringComparison.Ordinal);
     }
 
-    private static PreflightSubject Subject(string address)
+    private static CheckSubject Subject(string address)
     {
         EtcdTopology cluster = NewCluster() with { Members = [new("infra0", address)] };
         return new(cluster, cluster.Members[0], TestHost.HostName, NoStaging, new(), Make.Now);

@@ -1,6 +1,6 @@
 using System.Text;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Features.Preflight;
 
 namespace EtcdHa.Core.Tests.Host.Files;
 

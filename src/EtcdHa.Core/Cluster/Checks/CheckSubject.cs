@@ -1,0 +1,9 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>The input of a preflight check.</summary>
+internal sealed record CheckSubject(
+    EtcdTopology Topology, EtcdMember Member, string HostName, ExpectedFiles Expected, CheckOptions Options, DateTimeOffset Now)
+    : MemberTarget(Topology, Member, HostName, Expected.StagingPath ?? "");

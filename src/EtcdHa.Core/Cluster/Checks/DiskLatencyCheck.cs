@@ -1,0 +1,86 @@
+using System.Globalization;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>
+/// Times up to 100 synced writes of 2300 bytes on the data directory's disk, like the fio test in the etcd documentation, which recommends
+/// a 99th percentile below 10 ms. One slow write may be an outlier, so an error requires that at least 10% of the writes exceed the
+/// heartbeat interval.
+/// </summary>
+internal static class DiskLatencyCheck
+{
+    /// <summary>If the script takes longer, the disk is not responding.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>
+    /// The script runs for about 1.5 seconds. It preallocates its file, as etcd does for its write-ahead log, and reads each duration from
+    /// dd's output, so that starting dd is not counted. On BusyBox it uses fsync instead of fdatasync.
+    /// </summary>
+    /// <param name="isVerdictEnough">If true, a quicker test runs first: the disk passes without a measurement if every batch of ten writes
+    /// takes less than the 10 ms allowed for one write.</param>
+    public static string Script(EtcdTopology topology, bool isVerdictEnough) => DiskSpace.NearestFunction + $$"""
+        read -r id < /proc/sys/kernel/random/uuid
+        probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
+        {{PosixShell.AtExit("rm -rf -- \"$probe\"")}}
+        mkdir -- "$probe" || exit 1
+        fill() { dd if=/dev/zero of="$probe/log" bs=2300 count=100 conv="$1" 2>/dev/null; }
+        sync=fdatasync
+        fill "$sync" || { sync=fsync; fill "$sync"; }
+        is_fast() {
+            for first in 0 10 20 30 40 50 60 70 80 90; do
+                tool_output=$(dd if=/dev/zero of="$probe/log" bs=2300 count=10 seek="$first" conv=notrunc oflag=dsync 2>&1) || return 1
+                case $tool_output in *'copied, 0.00'* | *'copied, '*e-0*) ;; *) return 1 ;; esac
+            done
+        }
+        if {{(isVerdictEnough ? "is_fast" : "false")}}; then echo 'latency-low|'; exit 0; fi
+        hundredths() { read -r up rest < /proc/uptime; up=1${up%.*}${up#*.}; }
+        hundredths
+        end=$((up + 150)) count=0
+        while [ "$count" -lt 100 ] && [ "$up" -lt "$end" ]; do
+            dd if=/dev/zero of="$probe/log" bs=2300 count=1 seek="$count" conv=notrunc,$sync 2>&1 || break
+            count=$((count + 1))
+            hundredths
+        done | sed -n 's/.*copied, \([0-9.e-]*\) s.*/latency|\1/p'
+        """;
+
+    public static CheckResult Evaluate(RemoteAnswer answer)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.DiskLatency;
+        double[] times = [.. answer.Values("latency").Select(Milliseconds).OfType<double>().Order()];
+        if (times.Length == 0)
+        {
+            return answer.Value("latency-low") is not null ? Pass(Kind, "all 100 small writes were synced to disk within 10 ms")
+                : Unknown(Kind, "its disk sync latency");
+        }
+
+        double percentile = Within(0.99);
+        double ninety = Within(0.9);
+        string finding = FormattableString.Invariant(
+            $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, and 90 % within {ninety:0.0} ms");
+        CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, finding, Remedy(percentile))
+            : percentile > Slow.TotalMilliseconds ? Warn(Kind, finding, Remedy(percentile))
+            : Pass(Kind, finding);
+        return result with { Value = TimeSpan.FromMilliseconds(percentile) };
+
+        double Within(double share) => times[(int)Math.Ceiling(share * times.Length) - 1];
+    }
+
+    // The suggested heartbeat is longer than the measured sync. The election timeout is ten heartbeats, as etcd's tuning guide recommends.
+    private static string Remedy(double milliseconds)
+    {
+        int heartbeat = Math.Clamp((int)Math.Ceiling(milliseconds * 3 / 100) * 100, 200, 5000);
+        return "Put the data directory on a dedicated SSD. If that is not possible, use New-EtcdTopology -ExtraArg "
+            + string.Create(CultureInfo.InvariantCulture, $"heartbeat-interval={heartbeat}, election-timeout={10 * heartbeat}.");
+    }
+
+    private static double? Milliseconds(string text)
+        => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double seconds) && seconds is >= 0 and < 86400
+            ? 1000 * seconds
+            : null;
+}

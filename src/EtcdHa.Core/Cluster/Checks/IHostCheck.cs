@@ -1,0 +1,13 @@
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>A preflight check of one host: a query, and the evaluation of its answer.</summary>
+internal interface IHostCheck
+{
+    /// <summary>If a command in the query's script fails, the script continues, and the answer lacks that command's lines.</summary>
+    HostQuery Query(CheckSubject subject);
+
+    /// <summary>Performs no I/O.</summary>
+    IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer);
+}

@@ -1,0 +1,143 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>
+/// Checks that a host's container runtime has the etcd image and the pod sandbox image, and that the etcd image is the same on all hosts.
+/// If an image is missing, checks that the registry is reachable. Does not pull images.
+/// </summary>
+internal static class ImageCheck
+{
+    private const EtcdHostCheckKind Kind = EtcdHostCheckKind.Image;
+
+    // The prefix of the output lines about the sandbox (pause) image.
+    private const string Sandbox = "sandbox-";
+
+    /// <summary>Empty if the host has no usable tool for listing images.</summary>
+    public static string Script(CheckSubject subject, HostAnswer inspection)
+    {
+        if (ToolOf(subject, inspection) is not { Tool: { } tool } found)
+        {
+            return "";
+        }
+
+        string script = CheckFunctions.Connect + Script(tool, EtcdImage.For(subject.Topology));
+        return SandboxImage(subject, found.Runtime) is { } sandbox
+            ? $"{script}{{\n{Script(tool, sandbox)}}} | sed 's/^/{Sandbox}/'\n"
+            : script;
+    }
+
+    public static CheckResult Evaluate(CheckSubject subject, HostAnswer inspection, RemoteAnswer answer)
+    {
+        (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, inspection);
+        string image = EtcdImage.For(subject.Topology);
+        if (failure is { Id: EtcdError.ImageToolNotFound })
+        {
+            return CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning, Target = image };
+        }
+
+        CheckResult result = tool is null
+            ? Inform(Kind, "not checked, because the container runtime could not be determined")
+            : Evaluate(Kind, tool, image, answer, "", "import the image on the host, for example with ctr -n k8s.io images import");
+        return result with { Target = image };
+    }
+
+    /// <summary>Empty if the name of the sandbox (pause) image is unknown, or if the host has no tool for listing images.</summary>
+    public static IEnumerable<CheckResult> EvaluateSandbox(CheckSubject subject, HostAnswer inspection, RemoteAnswer answer)
+    {
+        if (ToolOf(subject, inspection) is not { Tool: { } tool, Runtime: { } runtime } || SandboxImage(subject, runtime) is not { } image)
+        {
+            return [];
+        }
+
+        string remedy = $"configure the runtime to use a reachable registry ({runtime.SandboxSetting}) and restart the runtime";
+        return [Evaluate(EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox, remedy) with { Target = image }];
+    }
+
+    private static string? SandboxImage(CheckSubject subject, ObservedRuntime? runtime)
+        => runtime is null ? null : ImagePuller.SandboxImage(runtime, subject.Topology);
+
+    private static string Script(ImageTool tool, string image) => $$"""
+        {{tool.QueryScript(image)}}{{ImageTool.PrintFound}}
+        [ -n "$found" ] || printf 'registry|%s\n' "$(connect {{PosixShell.Join(Registry(image).Host, Registry(image).Port)}})"
+
+        """.ReplaceLineEndings("\n");
+
+    private static CheckResult Evaluate(
+        EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string remedy)
+    {
+        string? found = answer.Value(prefix + "image")?.Trim();
+        if (found is null)
+        {
+            return Unknown(kind, $"whether {image} has been pulled");
+        }
+
+        if (found.Length > 0)
+        {
+            return Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
+        }
+
+        (string host, string port) = Registry(image);
+        string absent = $"{image} has not been pulled yet";
+        string detour = tool.IgnoresRuntimeSettings ? "a mirror in containerd's config_path" : "a mirror or a proxy";
+        return answer.Value(prefix + "registry")?.Split('|', 2) switch
+        {
+            ["0", _] => Inform(
+                kind, $"{absent}: the kubelet will pull the image before etcd starts; the registry {host}:{port} is reachable",
+                "Run Install-EtcdImage to pull the image in advance."),
+            [not "no-tool" and var code, var output] => Warn(
+                kind,
+                $"{absent}, and a test connection to the registry {host}:{port} failed ({ReachabilityCheck.DescribeFailure(code, output)})",
+                $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. "
+                + $"If the pull fails, {remedy}."),
+            _ => Warn(
+                kind, $"{absent}: the kubelet has to pull the image before etcd starts",
+                "Run Install-EtcdImage to pull the image in advance and test the connection to the registry."),
+        };
+    }
+
+    private static (string Host, string Port) Registry(string image)
+    {
+        string named = ImageTool.RegistryOf(image);
+        string registry = named == ImageTool.DockerHub ? "registry-1.docker.io" : named;
+        int colon = registry.LastIndexOf(':');
+        return colon < 0 || registry.EndsWith(']')
+            ? (registry.Trim('[', ']'), "443")
+            : (registry[..colon].Trim('[', ']'), registry[(colon + 1)..]);
+    }
+
+    /// <summary>Changes a host's result to a warning if its digest of the etcd image differs from the most common one.</summary>
+    public static IReadOnlyList<CheckResult?> WarnOnDigestMismatch(IReadOnlyList<CheckResult?> results)
+    {
+        string? common = results.Select(r => r?.Value as string).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
+        return [.. results.Select(r => r?.Value is string id && id != common
+            ? r with
+            {
+                Severity = EtcdCheckSeverity.Warning,
+                Finding = $"{r.Finding}, but the image digest is {id} on this host and {common} on other hosts",
+                Remedy = "Remove the image on this host and run Install-EtcdImage. Digests differ if the image tag was overwritten in "
+                    + "the registry, or if the hosts use different registries.",
+            }
+            : r)];
+    }
+
+    private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(
+        CheckSubject subject, HostAnswer inspection)
+    {
+        try
+        {
+            KubeletFacts facts = inspection.Of(KubeletFacts.Query);
+            (ImageTool tool, ObservedRuntime? runtime) = ImagePuller.Choose(subject, facts, []);
+            return (tool, runtime, null);
+        }
+        catch (EtcdHostException e)
+        {
+            return (null, null, e);
+        }
+    }
+}

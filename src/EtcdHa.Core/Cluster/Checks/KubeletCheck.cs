@@ -1,0 +1,72 @@
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>Checks that the kubelet is installed, is running, and matches the topology's Kubernetes version.</summary>
+internal sealed class KubeletCheck : IHostCheck
+{
+    public HostQuery Query(CheckSubject subject)
+        => KubeletFacts.Query with { Steps = [new UnitStep(MemberSteps.KubeletUnit, [subject.Kubelet.DropInPath], "")] };
+
+    public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
+    {
+        UnitState unit = answer.State.Units[MemberSteps.KubeletUnit];
+        KubeletFacts facts = answer.Of(KubeletFacts.Query);
+        EtcdHostException? error = KubeletInstaller.UnusableReason(unit, facts.Version) is { } id
+            ? new EtcdHostException(id, subject.HostName)
+            : KubernetesNode.Refusal(subject.HostName, subject.Member, facts.Kubeconfig);
+        if (error is not null)
+        {
+            return [CheckResult.Of(EtcdHostCheckKind.Kubelet, error, subject.HostName)];
+        }
+
+        bool isConfigured = answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File;
+        return [OfUnit(unit, isConfigured), OfVersion(facts.Version!, subject.Topology.KubernetesVersion)];
+    }
+
+    // A kubelet that was just installed from a package has no configuration, so it is normal for it to crash-loop.
+    private static CheckResult OfUnit(UnitState unit, bool isConfigured)
+    {
+        if (unit.IsRunning)
+        {
+            return Pass(EtcdHostCheckKind.Kubelet, "running");
+        }
+
+        string state = $"{unit.ActiveState}, {unit.SubState}";
+        if (!isConfigured)
+        {
+            return Inform(
+                EtcdHostCheckKind.Kubelet, $"not running ({state}), because the kubelet is not configured yet",
+                "The installation configures and starts the kubelet.");
+        }
+
+        CheckResult error = Error(
+            EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
+            "Read the kubelet's log with Get-EtcdLog. The installation restarts the kubelet, and reports why it exits.");
+        return error with { IsFixedByInstall = true };
+    }
+
+    private static CheckResult OfVersion(string version, string desired)
+    {
+        KubeletRelease? release = KubeletRelease.Read(version);
+        if (release is null)
+        {
+            return Unknown(EtcdHostCheckKind.KubeletVersion, "the kubelet's version");
+        }
+
+        if (release == KubeletRelease.Read(desired))
+        {
+            return Pass(EtcdHostCheckKind.KubeletVersion, version, version);
+        }
+
+        CheckResult warning = Warn(
+            EtcdHostCheckKind.KubeletVersion, $"{version}, but the topology specifies {desired}",
+            $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the installed kubelet version. "
+            + "The etcd manifest is generated for the version in the topology.");
+        return warning with { Value = version };
+    }
+}

@@ -1,0 +1,69 @@
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>Checks the member's existing manifest, and any other files that the kubelet would run from the manifest folder.</summary>
+internal sealed class ManifestCheck : IHostCheck
+{
+    public static IReadOnlyList<HostStep> Steps { get; } =
+        [new FileStep(MemberSteps.ManifestPath, default, HostStep.RootOwner, MemberSteps.PrivateFileMode, "")];
+
+    public HostQuery Query(CheckSubject subject) => ManifestFolder.Query with { Steps = Steps, Needs = [HostEtcd.ManifestQuery] };
+
+    public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
+    {
+        yield return OfManifest(subject, answer) with { Target = MemberSteps.ManifestPath };
+        if (answer.Of(ManifestFolder.Query) is not { } folder)
+        {
+            yield return Unknown(EtcdHostCheckKind.ManifestFolder, "the contents of the manifest folder");
+            yield break;
+        }
+
+        if (folder.Others.Count == 0)
+        {
+            yield return Pass(EtcdHostCheckKind.ManifestFolder, "the manifest folder has no other files");
+        }
+
+        const string Remedy = "Move the file out of the manifest folder, unless its pod is meant to run.";
+        foreach (string path in folder.Others.Order(StringComparer.Ordinal))
+        {
+            CheckResult result = folder.OtherEtcds.Contains(path)
+                ? Error(
+                    EtcdHostCheckKind.ManifestFolder,
+                    $"{path} is another etcd manifest; the kubelet runs every file in the manifest folder, even backup copies", Remedy)
+                : Warn(EtcdHostCheckKind.ManifestFolder, $"the kubelet also runs {path}, which is in the manifest folder", Remedy);
+            yield return result with { Target = path };
+        }
+    }
+
+    private static CheckResult OfManifest(CheckSubject subject, HostAnswer answer)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.Manifest;
+        const string Remedy = "The installation replaces the manifest. This restarts etcd.";
+        const string Empty = "the manifest is empty, possibly because the power failed before the file was written to disk";
+        PathState found = answer.State.Paths[MemberSteps.ManifestPath];
+        string? text = answer.Of(HostEtcd.ManifestQuery);
+        string desired = EtcdManifest.Write(subject.Topology, subject.Member);
+        if (found.Kind == PathKind.Absent)
+        {
+            return Pass(Kind, "does not exist yet");
+        }
+
+        if (found.Kind != PathKind.File)
+        {
+            return Error(Kind, "is not a regular file", "Move the directory, link or special file out of the manifest folder.");
+        }
+
+        if (BootstrapFlags.Keep(subject.Topology, desired, text) == text)
+        {
+            return Pass(Kind, "exists and matches the topology");
+        }
+
+        string finding = text is "" ? Empty : "the manifest exists but does not match the topology";
+        return Warn(Kind, finding, Remedy) with { IsFixedByInstall = true };
+    }
+}

@@ -1,0 +1,123 @@
+using System.Globalization;
+using System.Net;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>Checks that etcd's ports are free or used by this member's own etcd, and that no other etcd is running on the host.</summary>
+internal sealed class PortCheck : IHostCheck
+{
+    // Of an etcd's command line, the script reports only the name and the data directory, because other arguments may contain secrets.
+    public HostQuery Query(CheckSubject subject) => new(HostProcesses.UidFunction + $$"""
+        owner=$(stat -L -c %u -- {{PosixShell.Quote(subject.Topology.DataDirectory)}} 2>/dev/null) || owner=0
+        ports={{PosixShell.Quote(string.Join('|', Desired(subject).Select(w => w.Key.Port).Distinct()))}}
+        if command -v ss >/dev/null; then sockets=$(ss -ltnp | grep -E ":($ports) |\"etcd\"") || sockets=; name=ss
+        else sockets=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null) || sockets=; name=tcp; fi
+        echo 'sockets|'
+        printf '%s\n' "$sockets" | sed "s/^/$name|/"
+        for pid in $(printf '%s\n' "$sockets" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u); do
+            program=$(cat "/proc/$pid/comm" 2>/dev/null) || continue
+            unit=$(sed -n -e 's/^[0-9]*:name=systemd:.*\/\([^/]*\.[a-z]*\)$/\1/p' -e 's/^0::.*\/\([^/]*\.[a-z]*\)$/\1/p' \
+                "/proc/$pid/cgroup" 2>/dev/null | head -n 1)
+            user=$(uid "$pid")
+            arguments=$({ tr '\000' '\n' < "/proc/$pid/cmdline"; } 2>/dev/null) || continue
+            # The command line is empty if the process has exited in the meantime.
+            [ -n "$arguments" ] || continue
+            printf 'process|%s|%s|%s\n' "$pid" "$unit" "$program"
+            [ "$program" = etcd ] || continue
+            case $user in 0 | "$owner") ;; *) printf 'etcd|%s|user|%s\n' "$pid" "$user" ;; esac
+            printf '%s\n' "$arguments" |
+                sed -n -e '/^--*\(name\|data-dir\)$/{' -e N -e 's/\n/=/' -e '}' -e "s/^--*\(name\|data-dir\)=/etcd|$pid|\1|/p"
+        done
+        """.ReplaceLineEndings("\n"))
+    {
+        Needs = [HostEtcd.ManifestQuery],
+    };
+
+    public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
+    {
+        if (answer.Value("sockets") is null)
+        {
+            return [Unknown(EtcdHostCheckKind.Port, "its listening ports")];
+        }
+
+        Listener[] listeners = [.. Listeners(subject, answer)];
+
+        // Ignore the sockets of processes that have already exited, such as a crash-looping etcd.
+        ListeningSocket[] sockets =
+            [.. ListeningSocket.Read(answer).Where(s => s.ProcessId is not { } id || Array.Exists(listeners, l => l.Id == id))];
+        string others = string.Join(", ", listeners.Where(l => l is { IsEtcd: true, IsMember: false }).Select(l => l.Text));
+        return
+        [
+            .. Desired(subject).Select(desired => OfPort(
+                subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))),
+                listeners)),
+            others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd instance is listening on the host")
+                : Warn(
+                    EtcdHostCheckKind.OtherEtcd, "another etcd instance is listening on the host: " + others,
+                    "If the other etcd instance is not needed, stop it and disable its systemd unit. "
+                        + "Both instances share the disk, and clients may connect to the wrong one."),
+        ];
+    }
+
+    // One port can have several addresses, as the metrics port may.
+    private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(CheckSubject subject)
+        => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
+
+    // The member's own etcd has the member's name and data directory on its command line, and runs as root or as the owner of that
+    // directory.
+    private static IEnumerable<Listener> Listeners(CheckSubject subject, HostAnswer answer)
+    {
+        ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);
+        PodVolumes? volumes = answer.Of(HostEtcd.ManifestQuery) is { } manifest ? ObservedPod.Read(manifest)?.Volumes : null;
+        foreach (string[] fields in answer.Rows("process", 3))
+        {
+            string? FieldOf(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
+            string id = fields[0];
+            string unit = fields[1];
+            string program = fields[2];
+            string? user = FieldOf("user");
+            string? name = FieldOf("name");
+            string? data = FieldOf("data-dir");
+            if (data is not null)
+            {
+                data = volumes?.HostPath(data) ?? data;
+            }
+
+            bool isEtcd = program == "etcd";
+            bool hasMemberSettings = name == subject.Member.Name && data == subject.Topology.DataDirectory;
+            string text = $"{program} (process {id}{(user is null ? "" : ", user " + user)}{(unit.Length == 0 ? "" : ", " + unit)}"
+                + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown directory"})" : ")");
+            int processId = int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
+            yield return new(processId, text, isEtcd, IsMember: isEtcd && user is null && hasMemberSettings);
+        }
+    }
+
+    private static CheckResult OfPort(
+        CheckSubject subject, (string Use, int Port) desired, ListeningSocket? socket, Listener[] listeners)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.Port;
+        string target = desired.Port.ToString(CultureInfo.InvariantCulture);
+        string port = $"the {desired.Use} port {target}";
+        string another = $"assign a different {desired.Use} port to the member.";
+        Listener? holder = socket?.ProcessId is { } id ? Array.Find(listeners, l => l.Id == id) : null;
+        CheckResult result = holder switch
+        {
+            null when socket is null => Pass(Kind, $"{port} is free"),
+            null => Error(
+                Kind, $"{port} is in use by an unknown process",
+                $"Run 'ss -ltnp' (package iproute2) to find the process that uses the port. Stop that process, or {another}"),
+            { IsMember: true } => Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}"),
+            _ => Error(
+                Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
+                $"Stop the process that uses the port (and any service that starts that process), or {another}"),
+        };
+        return result with { Target = target, Value = holder?.Id };
+    }
+
+    private sealed record Listener(int Id, string Text, bool IsEtcd, bool IsMember);
+}

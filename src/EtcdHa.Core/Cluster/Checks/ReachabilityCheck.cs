@@ -1,0 +1,95 @@
+using System.Globalization;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>A member's client port or peer port, as the target of a connection test.</summary>
+/// <param name="IsListening">Whether etcd or a temporary listener listens on the port; null if the host could not be inspected.</param>
+internal sealed record ReachableEndpoint(EtcdMember Member, int Port, bool? IsListening)
+{
+    public string Name => string.Create(CultureInfo.InvariantCulture, $"{Member.Name}:{Port}");
+}
+
+/// <summary>Tests real TCP connections from one host to the client and peer ports of all other hosts.</summary>
+internal static class ReachabilityCheck
+{
+    /// <summary>Connects to each member at the address that its peers use.</summary>
+    public static string Script(IEnumerable<(EtcdMember Member, int Port)> endpoints) => CheckFunctions.Connect + $$"""
+        reach() { printf 'reach|%s:%s|%s\n' "$1" "$3" "$(connect "$2" "$3")"; }
+        {{string.Join('\n', endpoints.Select(e => $"reach {ShellArguments(e.Member)} {e.Port} &"))}}
+        wait
+        """.ReplaceLineEndings("\n");
+
+    /// <summary>Requires that a host can reach ports on which etcd may not listen yet. "Connection refused" counts as reachable.</summary>
+    /// <param name="from">The name and the address of the session's host.</param>
+    /// <exception cref="EtcdHostException"><c>PreflightFailed</c>.</exception>
+    public static async Task RequireAsync(
+        HostSession session, EtcdMember from, IReadOnlyList<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
+    {
+        RemoteOutput output = await session.RunAsync(
+            "test a connection", HostQuery.Join([Script(endpoints)], mayFail: true), TimeSpan.FromSeconds(30), cancellationToken);
+        IEnumerable<ReachableEndpoint> closed = endpoints.Select(e => new ReachableEndpoint(e.Member, e.Port, IsListening: false));
+        if (Evaluate(output.ThrowIfFailed().Answer, from, closed)
+            .FirstOrDefault(result => result.Severity == EtcdCheckSeverity.Error) is { } failure)
+        {
+            throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{failure.Finding}. {failure.Remedy}")
+            {
+                Subject = from,
+            };
+        }
+    }
+
+    private static string ShellArguments(EtcdMember member) => PosixShell.Join(member.Name, member.DnsName ?? member.Address);
+
+    /// <summary>Returns one result per endpoint from the output of <see cref="Script"/>.</summary>
+    public static IEnumerable<CheckResult> Evaluate(RemoteAnswer answer, EtcdMember from, IEnumerable<ReachableEndpoint> endpoints)
+    {
+        ILookup<string, string[]> answers = answer.Rows("reach", 3).ToLookup(f => f[0]);
+        return endpoints.Select(e => Of(answers[e.Name].FirstOrDefault(), from, e) with { Target = e.Name });
+    }
+
+    private static CheckResult Of(string[]? answer, EtcdMember from, ReachableEndpoint to)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.Reachability;
+        if (answer is not [_, var code, var output])
+        {
+            return Unknown(Kind, $"whether it can reach {to.Name}");
+        }
+
+        bool isRefused = output.Contains("refused", StringComparison.OrdinalIgnoreCase);
+        string open = $"Open TCP port {to.Port} on {to.Member.Name} ({to.Member.Address}) for connections from {from.Name} "
+            + $"({from.Address}). Check the firewalls on both hosts and any firewall between them.";
+        return code switch
+        {
+            "0" => Pass(Kind, $"{to.Name} accepts connections"),
+            "no-tool" => Inform(Kind, "not tested: the host has no bash, python3 or nc"),
+            _ when to.IsListening is null => Inform(Kind, $"{to.Name} did not respond, and its host could not be inspected"),
+            _ when IsTimeout(code, output)
+                => Error(Kind, $"{to.Name} did not respond within {CheckFunctions.ConnectSeconds} s: packets are being dropped", open),
+            _ when isRefused && to.IsListening == false
+                => Inform(Kind, $"not tested: nothing listens on {to.Name}, and EtcdHa started no temporary listener for the test"),
+            _ when isRefused => Error(
+                Kind, $"{to.Name} refused the connection although a process is listening: a firewall rejects the connection", open),
+            _ => Error(
+                Kind, $"{to.Name} cannot be reached: {Reason(output)}",
+                "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'."),
+        };
+    }
+
+    public static string DescribeFailure(string code, string output)
+        => IsTimeout(code, output) ? $"no response within {CheckFunctions.ConnectSeconds} s" : Reason(output);
+
+    /// <summary>
+    /// The text after the last colon, such as "Permission denied" in "mkdir: cannot create directory 'x': Permission denied".
+    /// </summary>
+    public static string Reason(string output)
+    {
+        int colon = output.LastIndexOf(": ", StringComparison.Ordinal);
+        return colon < 0 ? output : output[(colon + 2)..];
+    }
+
+    private static bool IsTimeout(string code, string output)
+        => code is "124" or "143" || output.Contains("timed out", StringComparison.OrdinalIgnoreCase);
+}

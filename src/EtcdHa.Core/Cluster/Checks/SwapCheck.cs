@@ -1,0 +1,44 @@
+using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>Checks that swap is off, because by default the kubelet refuses to start while swap is on (failSwapOn).</summary>
+internal sealed class SwapCheck : IHostCheck
+{
+    public HostQuery Query(CheckSubject subject)
+        => new("sed -e 's/[[:space:]].*//' -e 's/^/swap|/' /proc/swaps") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] };
+
+    public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.Swap;
+        const string Remedy = "Run swapoff -a. Then remove the swap entry from /etc/fstab, or mask the systemd swap unit. "
+            + "etcd misses heartbeats when its memory is swapped out.";
+
+        // The first line of /proc/swaps is the header.
+        string[] lines = answer.Values("swap");
+        string areas = string.Join(", ", lines.Skip(1));
+        if (lines.Length == 0)
+        {
+            yield return Unknown(Kind, "whether swap is on");
+        }
+        else if (areas.Length == 0)
+        {
+            yield return Pass(Kind, "no swap");
+        }
+        else if (KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn"))
+        {
+            yield return Warn(Kind, $"swap is enabled on {areas}; the kubelet is configured to allow swap", Remedy);
+        }
+        else if (answer.State.Units[MemberSteps.KubeletUnit].IsRunning)
+        {
+            yield return Warn(Kind, $"swap is enabled on {areas}; the kubelet is running nevertheless", Remedy);
+        }
+        else
+        {
+            yield return Error(Kind, $"swap is enabled on {areas}; the kubelet does not start while swap is enabled", Remedy);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>
+/// Checks that root can write to the installation's directories, and the SSH user to their home directory. It creates and removes a file,
+/// because mount options, attributes or security modules can block writes whatever the mode. It writes nothing to the manifest folder,
+/// where the kubelet would try to run the file.
+/// </summary>
+internal sealed class WritablePathCheck : IHostCheck
+{
+    private const string Home = "~";
+
+    // "env test" runs the external program, because BusyBox's built-in test always reports that root can write.
+    public HostQuery Query(CheckSubject subject) => new(DiskSpace.NearestFunction + CheckFunctions.LastLine + $$"""
+        read -r id < /proc/sys/kernel/random/uuid
+        probe= as=
+        {{PosixShell.AtExit("[ -z \"$probe\" ] || $as rm -rf -- \"$probe\"")}}
+        writable() {
+            place=$(nearest "$1")
+            if [ "$as $place" != "${tried-}" ]; then
+                probe=$place/.etcdha.$id tried="$as $place"
+                try='mkdir -- "$1" || exit; printf x > "$1/probe"; code=$?; rm -rf -- "$1"; exit "$code"'
+                if tool_output=$($as sh -c "$try" sh "$probe" 2>&1); then
+                    tool_output=
+                else
+                    tool_output=$(printf '%s\n' "${tool_output:-failed}" | last_line)
+                fi
+                probe=
+            fi
+            printf 'writable|%s|%s\n' "$tool_output" "$2"
+        }
+        for path in {{PosixShell.Join(Paths(subject))}}; do
+            case $path in '~') as=as_user; writable "$home" "$path"; as= ;; *) writable "$path" "$path" ;; esac
+        done
+        if [ -d {{EtcdTopology.DefaultManifestDirectory}} ]; then
+            if env test -w {{EtcdTopology.DefaultManifestDirectory}}; then tool_output=; else tool_output='Read-only file system'; fi
+            printf 'writable|%s|%s\n' "$tool_output" {{EtcdTopology.DefaultManifestDirectory}}
+        fi
+        """.ReplaceLineEndings("\n"));
+
+    public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
+    {
+        string[][] rows = [.. answer.Rows("writable", 2)];
+        foreach (string path in Paths(subject).Append(EtcdTopology.DefaultManifestDirectory))
+        {
+            string resolved = answer.State.Resolve(path);
+            if (rows.FirstOrDefault(r => r[1] == path) is { } row)
+            {
+                yield return OfAnswer(resolved, path == Home ? answer.State.User : "root", row[0]) with { Target = resolved };
+            }
+            else if (path != EtcdTopology.DefaultManifestDirectory)
+            {
+                yield return Unknown(EtcdHostCheckKind.WritablePath, $"whether {resolved} is writable") with { Target = resolved };
+            }
+        }
+    }
+
+    private static CheckResult OfAnswer(string path, string user, string output)
+    {
+        if (output.Length == 0)
+        {
+            return Pass(EtcdHostCheckKind.WritablePath, $"{path} is writable");
+        }
+
+        string reason = ReachabilityCheck.Reason(output);
+        bool isDenied = reason.Contains("denied", StringComparison.OrdinalIgnoreCase)
+            || reason.Contains("not permitted", StringComparison.OrdinalIgnoreCase);
+        string remedy = isDenied switch
+        {
+            false => "Remount the file system as writable, or free up space on it. Check with findmnt -T and df.",
+            true when user == "root" => "Even root is denied access, because of SELinux, AppArmor or an immutable file attribute. "
+                + "Check with ausearch -m avc -ts recent, journalctl -k and lsattr -d.",
+            true => "Give the SSH user a home directory that the user owns; kubeadmcfg.yaml is stored there. Check the owner with ls -ld.",
+        };
+        return Error(EtcdHostCheckKind.WritablePath, $"{user} cannot write to {path}: {reason}", remedy);
+    }
+
+    private static string[] Paths(CheckSubject subject) =>
+    [
+        Home,
+        UnixPath.Parent(EtcdTopology.DefaultManifestDirectory),
+        subject.Topology.CertificatesDirectory,
+        subject.Topology.DataDirectory,
+        UnixPath.Parent(subject.Kubelet.DropInPath),
+        "/var/lib/kubelet",
+    ];
+}

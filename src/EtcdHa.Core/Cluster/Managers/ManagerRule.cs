@@ -1,0 +1,61 @@
+using EtcdHa.Core.Cluster.Safety;
+
+namespace EtcdHa.Core.Cluster.Managers;
+
+/// <summary>What an operation touches. Each value includes the ones before it.</summary>
+internal enum ChangeScope
+{
+    /// <summary>etcd's API, copies of the data, and EtcdHa's own files on the hosts.</summary>
+    Api,
+
+    /// <summary>Also stops and starts the static pod, and replaces the member's data.</summary>
+    Pod,
+
+    /// <summary>Also the manifest's content, the certificates, the kubelet or the etcd version.</summary>
+    Installation,
+}
+
+/// <summary>
+/// Decides what EtcdHa may do to members that another tool manages. That tool keeps the manifest's content, the kubelet, the unit and the
+/// version, because it would undo a change to them, or be broken by it.
+/// </summary>
+internal static class ManagerRule
+{
+    /// <summary>Returns the name of the tool that manages a cluster; null if EtcdHa manages it.</summary>
+    public static string? ManagerOf(EtcdTopology topology) => topology.ManagedBy switch
+    {
+        EtcdManager.Kubeadm => "kubeadm",
+        EtcdManager.Systemd => "systemd",
+        _ => null,
+    };
+
+    public static bool Allows(EtcdTopology topology, ChangeRequest request) => topology.ManagedBy switch
+    {
+        EtcdManager.Kubeadm => request.Scope <= ChangeScope.Pod,
+        EtcdManager.Systemd => request.Scope == ChangeScope.Api,
+        _ => true,
+    };
+
+    /// <summary>
+    /// Returns the error for an operation that is left to the other tool; null if EtcdHa may do it. The error has that tool's commands,
+    /// unless they would be unsafe.
+    /// </summary>
+    public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request) => Allows(facts.Topology, request) ? null
+        : SafetyRules.OfOtherTool(facts, request) ?? Error(facts.Topology, Instructions(facts, request));
+
+    /// <summary>Like the overload with facts, for a command that has not contacted the hosts.</summary>
+    public static EtcdClusterException? Refusal(EtcdTopology topology, ChangeRequest request)
+        => Allows(topology, request) ? null : Error(topology, Instructions(new(topology, new(""), [], default), request));
+
+    /// <summary>Returns the error for a member that is healthy, and that the other tool must therefore take out of service.</summary>
+    public static EtcdClusterException OfHealthyMember(ClusterFacts facts, EtcdMember member)
+        => Error(facts.Topology, Instructions(facts, new UninstallRequest([member], EndsCluster: false)));
+
+    /// <summary>Returns how to do an operation with the other tool. Each shell command has an indented line of its own.</summary>
+    public static string Instructions(ClusterFacts facts, ChangeRequest request) => facts.Topology.ManagedBy == EtcdManager.Kubeadm
+        ? new KubeadmInstructions(facts).For(request)
+        : new SystemdInstructions(facts).For(request);
+
+    private static EtcdClusterException Error(EtcdTopology topology, string instructions)
+        => new(EtcdError.ManagedByOtherTool, topology, ManagerOf(topology), new TextBlock(instructions)) { Subject = topology };
+}

@@ -1,0 +1,35 @@
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Cluster.Managers;
+
+/// <summary>Writes the commands that an operator runs on a host.</summary>
+internal static class ShellSteps
+{
+    /// <summary>Returns a sentence, followed by one indented line for each command. Such a line is never wrapped.</summary>
+    public static string Step(string sentence, params IEnumerable<string> commands)
+        => string.Join('\n', commands.Select(command => $"      sudo {command}").Prepend(sentence));
+
+    public static string Steps(params IEnumerable<string> steps) => string.Join('\n', steps);
+
+    /// <summary>Returns a command that runs a script, so that sudo applies to all of it.</summary>
+    public static string Shell(string script) => $"sh -c {PosixShell.Quote(script)}";
+
+    /// <summary>Returns the start of an etcdctl command. Before etcd 3.4, etcdctl uses the v2 API by default.</summary>
+    public static string Etcdctl(EtcdTopology topology) => IsEtcdBefore(topology, new(3, 4)) ? "env ETCDCTL_API=3 etcdctl" : "etcdctl";
+
+    /// <summary>False if the topology's etcd version is unknown.</summary>
+    public static bool IsEtcdBefore(EtcdTopology topology, Version version)
+        => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } own && own < version;
+
+    /// <summary>Returns the TLS options of etcdctl or curl for a member's own host.</summary>
+    public static string TlsOptions(EtcdTopology topology, EtcdMember member)
+    {
+        return $"--cacert {PathOf(KubeadmCertificates.CaCertificateFile)} "
+            + $"--cert {PathOf(KubeadmCertificates.PeerName + ".crt")} --key {PathOf(KubeadmCertificates.PeerName + ".key")}";
+
+        string PathOf(string file) => PosixShell.Word(member.PathOf(topology, file));
+    }
+}

@@ -1,0 +1,166 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.DataDirectory;
+using static EtcdHa.Core.Cluster.Managers.ShellSteps;
+using static EtcdHa.Core.Transport.Shell.PosixShell;
+
+namespace EtcdHa.Core.Cluster.Managers;
+
+/// <summary>How to do with systemctl and etcd's own tools what EtcdHa does not do on members that run as services.</summary>
+internal sealed class SystemdInstructions(ClusterFacts facts)
+{
+    // Other users could replace or read a file in a shared folder such as /var/tmp.
+    private const string Snapshot = "/root/etcd-snapshot.db";
+
+    private EtcdTopology Topology => facts.Topology;
+
+    /// <summary>Returns the command that keeps a removed member from starting again.</summary>
+    public string Disable(EtcdMember member)
+        => Step($"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
+
+    public string Systemctl(string verb, EtcdMember member) => $"systemctl {verb} {Word(UnitOf(member))}";
+
+    public string For(ChangeRequest request) => request switch
+    {
+        RestoreRequest restore => Restore(restore),
+        StartRequest => OnEach(request.Targets, "start"),
+        StopRequest => OnEach(request.Targets, "stop"),
+        RestartRequest => OnEach(request.Targets, "restart"),
+        UninstallRequest { EndsCluster: true } => OnEach(request.Targets, "disable --now"),
+        UninstallRequest => Steps(
+            OnEach(request.Targets, "disable --now"), "When the member is down, Remove-EtcdMember removes it from the cluster."),
+        AddMemberRequest add => Join(add.Added, []),
+        RepairMemberRequest repair => Join(repair.Repaired, repair.Targets),
+        ChangeMemberRequest change => Steps(
+            Step(
+                $"On {change.Member}, update the member list:",
+                $"{Etcdctl(change.Member)} member update {IdOf(change.Member)} --peer-urls {Word(change.Changed.PeerUrl(Topology))}"),
+            ChangeSettings([change.Member], "Then change the name or the URLs, and issue certificates for a new address.")),
+        { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles }
+            => Steps(request.Targets.Select(Renew)),
+        { Operation: ClusterOperation.RotateCa } => "Rotate the CA with the tool that installed etcd, or migrate the cluster to hosts that "
+            + $"EtcdHa manages. The CA is {Topology.Members[0].PathOf(Topology, KubeadmCertificates.CaCertificateFile)}.",
+        { Operation: ClusterOperation.Upgrade } => Steps(
+            "Take a backup. Then install the new etcd programs with the tool that installed the old ones, on one host at a time.",
+            OnEach(request.Targets, "restart")),
+        { Operation: ClusterOperation.ConfigureClients }
+            => $"Set --etcd-servers={string.Join(',', Topology.ClientUrls())} on each API server, with the tool that installed it.",
+        { Operation: ClusterOperation.Operate } => Steps(request.Targets.Select(member => Step(
+            $"On {member}, when the other members are healthy:", Systemctl("stop", member),
+            $"etcdutl defrag --data-dir {DirectoryOf(member)}", ChangeOwner(member), Systemctl("start", member)))),
+        _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.Own.Count == 0) => OnEach(request.Targets, "start"),
+        _ => ChangeSettings(
+            request.Targets, "etcd's flags are in its unit, or in the environment or configuration file that the unit names."),
+    };
+
+    // A topology has one data directory, but each service can have its own.
+    private string DirectoryOf(EtcdMember member)
+    {
+        const string Unknown = "<data directory>";
+        InspectedHost? host = facts.HostOf(member);
+        if (host?.Etcd.Own.FirstOrDefault(etcd => etcd.HoldsOtherData) is { } running)
+        {
+            return running.Settings["data-dir"] is ['/', ..] path ? Word(path) : Unknown;
+        }
+
+        return host is { Data.Exists: false, ClusterId: null } ? Unknown : Word(Topology.DataDirectory);
+    }
+
+    private string DataOf(EtcdMember member) => DirectoryOf(member) + "/member";
+
+    private string ChangeOwner(EtcdMember member) => $"chown -R --reference={DirectoryOf(member)} {DataOf(member)}";
+
+    // A unit on another host is a guess, and one host must not choose what the operator starts or stops there.
+    private string UnitOf(EtcdMember member)
+    {
+        IEnumerable<InspectedHost> known = facts.Hosts.Where(host => host.Unit is not null);
+        var usual = MostHosts.Say(known, host => host.Unit!.Name, Topology.Members.Count);
+        string? name = facts.HostOf(member)?.Unit?.Name ?? (usual is { IsUndisputed: true } ? usual.Value : null);
+        return name is null or ['-', ..] ? "etcd" : name;
+    }
+
+    private string Etcdctl(EtcdMember member)
+        => $"{ShellSteps.Etcdctl(Topology)} --endpoints {Word(member.ListenClientUrl(Topology))} {TlsOptions(Topology, member)}";
+
+    private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
+
+    private string[] MoveDataAside(EtcdMember member) => [Systemctl("stop", member), Shell(RenameData(member))];
+
+    private string RenameData(EtcdMember member) => $"[ ! -e {DataOf(member)} ] || mv -T {DataOf(member)} {DataOf(member)}.$(date +%s)";
+
+    private string OnEach(IEnumerable<EtcdMember> members, string verb) => Steps(members.GroupBy(member => Systemctl(verb, member))
+        .Select(same => Step($"On {string.Join(", ", same)}{(same.Count() > 1 ? ", one host at a time" : "")}:", same.Key)));
+
+    private string ChangeSettings(IReadOnlyList<EtcdMember> members, string sentence) => Steps(
+        Step($"{sentence} To find the file:", Systemctl("cat", members[0])),
+        Step(
+            $"After the edit, on {string.Join(", ", members)}, one host at a time:",
+            "systemctl daemon-reload", Systemctl("restart", members[0])));
+
+    private string Renew(EtcdMember member)
+    {
+        string[] names = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
+        IEnumerable<string> files = names.Select(name => member.PathOf(Topology, name + ".crt")).Distinct();
+        return Step(
+            $"On {member}, replace {string.Join(" and ", files)} with the tool that issued them. Keep the SANs, and sign with the CA "
+                + $"{member.PathOf(Topology, KubeadmCertificates.CaCertificateFile)}. Then:",
+            Systemctl("restart", member));
+    }
+
+    private string Join(EtcdMember joining, IReadOnlyList<EtcdMember> replaced)
+    {
+        EtcdMember[] others = [.. Topology.Members.Except(replaced).OrderByDescending(facts.IsHealthy)];
+        if (others.Length == 0)
+        {
+            return "The cluster has no other member to copy the data from. Get-EtcdRecoveryOption shows how to restore it.";
+        }
+
+        string etcdctl = Etcdctl(others[0]);
+        return Steps(
+        [
+            .. replaced.Select(member => Step($"On {member}, if its host still exists:", MoveDataAside(member))),
+            Step(
+                $"On {others[0]}:",
+                [
+                    .. replaced.Select(member => $"{etcdctl} member remove {IdOf(member)}"),
+                    $"{etcdctl} member add {Word(joining.Name)} --peer-urls {Word(joining.PeerUrl(Topology))}",
+                ]),
+            Step(
+                $"On {joining}, put the printed initial cluster and the state \"existing\" in etcd's settings, and then run:",
+                "systemctl daemon-reload", Systemctl("start", joining)),
+        ]);
+    }
+
+    // The new token keeps a member that misses the restore from joining the restored cluster.
+    private string Restore(RestoreRequest request)
+    {
+        EtcdTopology restored = Topology with { Members = request.RestoredMembers(Topology) };
+        EtcdMember[] members = [.. restored.Members.Where(request.IsTarget)];
+        string source = request.Survivor is { } survivor
+            ? $"member/snap/db from the data directory of {survivor}"
+            : request.SnapshotPath ?? "the snapshot";
+        long bump = RestoreRevisions.After(0, facts.Now).First;
+        string tool = IsEtcdBefore(Topology, new(3, 5)) ? ShellSteps.Etcdctl(Topology) : "etcdutl";
+        bool canBump = RestoreRule.CanBumpRevision(Topology);
+        string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId}"
+            + (canBump ? $" --bump-revision {bump} --mark-compacted" : "") + (request.Survivor is null ? "" : " --skip-hash-check");
+        return Steps(
+        [
+            Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", Topology.Members[0])),
+            $"Copy {source} to {Snapshot} on {string.Join(", ", members.AsEnumerable())}.",
+            .. members.Select(member => Step($"On {member}:", $"sh -ec {Quote(RestoreScript(member))}")),
+            Step("Only if that has succeeded on each of these hosts, run there:", Systemctl("start --no-block", Topology.Members[0])),
+            $"Start the API servers, delete {Snapshot}, and refresh the topology with Import-EtcdCluster -Refresh."
+                + (canBump ? "" : " This etcd version cannot raise the revision, so also restart all kubelets and controllers."),
+        ]);
+
+        // One script, so that the old data stays in place if the restore fails.
+        string RestoreScript(EtcdMember member) => string.Join(
+            "; ",
+            $"{tool} snapshot restore {Snapshot} --data-dir {DirectoryOf(member)}/restored --name {Word(member.Name)} "
+                + $"--initial-advertise-peer-urls {Word(member.PeerUrl(Topology))} {options}",
+            RenameData(member), $"mv -T {DirectoryOf(member)}/restored/member {DataOf(member)}", $"rmdir {DirectoryOf(member)}/restored",
+            ChangeOwner(member));
+    }
+}
