@@ -126,7 +126,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task Control_characters_and_negative_sizes_are_dropped_from_a_status_response()
+    public async Task Control_characters_are_replaced_and_negative_sizes_are_dropped_in_a_status_response()
     {
         EtcdEndpointHealth row = await CheckAsync(new()
         {
@@ -136,7 +136,8 @@ public sealed class EtcdGenerationTests : IDisposable
         });
 
         Assert.Equal(
-            ("3.5[2J.30", "3.6", null, null, null), (row.Version, row.StorageVersion, row.DbSize, row.DbSizeInUse, row.DbSizeQuota));
+            ("3.5\ufffd[2J .30", "3.6\ufffd", null, null, null),
+            (row.Version, row.StorageVersion, row.DbSize, row.DbSizeInUse, row.DbSizeQuota));
     }
 
     [Fact]
@@ -149,7 +150,7 @@ public sealed class EtcdGenerationTests : IDisposable
     }
 
     [Fact]
-    public async Task The_member_list_marks_learners_and_drops_control_characters_from_names()
+    public async Task The_member_list_marks_learners_and_replaces_control_characters_from_names()
     {
         await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>
         {
@@ -160,7 +161,7 @@ public sealed class EtcdGenerationTests : IDisposable
         IReadOnlyList<EtcdClusterMember> members =
             await new EtcdHealthClient().ListMembersAsync(etcd.Endpoint, _credentials, TimeSpan.FromSeconds(20));
 
-        Assert.Equal([("1", "a", false), ("2", "", true)], members.Select(m => (m.Id, m.Name, m.IsLearner)));
+        Assert.Equal([("1", "a\ufffd", false), ("2", "", true)], members.Select(m => (m.Id, m.Name, m.IsLearner)));
     }
 
     /// <summary>

@@ -45,9 +45,9 @@ public sealed class BackupTimerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_new_host_gets_the_schedule_of_the_topology_or_else_of_the_other_hosts(bool isInTopology)
+    public async Task A_new_host_gets_the_schedule_of_the_topology_or_else_of_most_hosts(bool isInTopology)
     {
-        await using TestCluster cluster = await TestCluster.CreateAsync(2);
+        await using TestCluster cluster = await TestCluster.CreateAsync(3);
         await using ClusterHosts hosts = cluster.Connections();
         hosts.Begin(TestHost.RunOf("20261126T104227Z-00000002"));
         foreach (TestHost host in cluster.Topology.Members.Select(m => cluster[m.Name]))
@@ -57,7 +57,7 @@ public sealed class BackupTimerTests
         }
 
         var backups = new BackupSchedule(cluster.Context(hosts));
-        EtcdTopology scheduled = await backups.RegisterAsync([cluster.Member], Schedule, Token);
+        EtcdTopology scheduled = await backups.RegisterAsync([.. cluster.Topology.Members.Take(2)], Schedule, Token);
         Assert.Empty(cluster.Failures);
         EtcdTopology known = isInTopology ? scheduled : cluster.Topology;
         TopologyStore.WriteStaged(known, cluster.StagingPath);
@@ -65,7 +65,7 @@ public sealed class BackupTimerTests
         EtcdTopology synced = await backups.SyncAsync(known, known.Members, Token);
 
         Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, TopologyStore.ReadStaged(cluster.StagingPath).BackupSchedule));
-        ScheduledBackups added = await cluster["infra1"].Session.QueryAsync(ScheduledBackups.Query(known, known.Members[1]), Token);
+        ScheduledBackups added = await cluster["infra2"].Session.QueryAsync(ScheduledBackups.Query(known, known.Members[2]), Token);
         Assert.Equal((true, Schedule), (added.IsEnabled, added.Settings));
     }
 
