@@ -35,6 +35,14 @@ internal static class Pem
     /// <summary>Decodes every CERTIFICATE block, in order. Other blocks are ignored.</summary>
     public static IReadOnlyList<byte[]> Certificates(string text) => Blocks(text, Certificate);
 
+    /// <summary>
+    /// Removes the blocks that <see cref="Certificates"/> ignores. etcd trusts a block in its CA file whatever its label is, so such a
+    /// block could hide a CA. A text without one is returned unchanged.
+    /// </summary>
+    public static string OnlyCertificates(string text) => Certificates(text) is var found && found.Count != text.AsSpan().Count("-BEGIN")
+        ? string.Concat(found.Select(der => Write(Certificate, der)))
+        : text;
+
     /// <summary>Decodes every CERTIFICATE REQUEST block. Other blocks are ignored.</summary>
     public static IReadOnlyList<byte[]> CertificateRequests(string text) => Blocks(text, CertificateRequest);
 

@@ -34,7 +34,7 @@ internal static class ManifestImport
         string? token = MostHosts.Say(imports.Where(import => import.Token is not null), import => import.Token, members.Count)?.Value;
 
         ValidatedTopology best = BestCandidate(Versions(tag, settings), CandidateFor, settings).Topology;
-        EtcdTopology result = WithAbsentMembers(best.Topology with { Patches = [] }, members[model].Name, settings);
+        EtcdTopology result = WithAbsentMembers(best.Topology with { Patches = [] }, settings);
         if (name != EtcdImage.DefaultName || digest is not null)
         {
             result = EtcdImage.With(result, $"{repository}/{name}:{tag}{(digest is null ? "" : "@" + digest)}");
@@ -96,17 +96,18 @@ internal static class ManifestImport
         return best ?? throw refusal!;
     }
 
-    // Copies the arguments of one member to the absent members. An address in a second network cannot be guessed, so it is left out.
-    private static EtcdTopology WithAbsentMembers(EtcdTopology topology, string modelName, ObservedSettings settings)
+    // An absent member gets the arguments that all others have. An address in a second network cannot be guessed, so it is left out.
+    private static EtcdTopology WithAbsentMembers(EtcdTopology topology, ObservedSettings settings)
     {
-        EtcdMember model = topology.Members.First(m => m.Name == modelName);
-        return topology with { Members = [.. topology.Members.Select(m => IsAbsent(m) ? WithModelArguments(m) : m)] };
+        return topology with { Members = [.. topology.Members.Select(m => IsAbsent(m) ? WithSharedArguments(m) : m)] };
 
         bool IsAbsent(EtcdMember member) => settings.AbsentMembers.Any(absent => absent.Name == member.Name);
 
-        EtcdMember WithModelArguments(EtcdMember member)
+        EtcdMember WithSharedArguments(EtcdMember member)
         {
-            IEnumerable<EtcdNameValue> arguments = model.At(member.Address).ExtraArgs
+            IEnumerable<EtcdNameValue> arguments = topology.Members.Where(other => !IsAbsent(other))
+                .Select(IEnumerable<EtcdNameValue> (other) => other.At(member.Address).ExtraArgs)
+                .Aggregate((all, own) => all.Intersect(own))
                 .Where(argument => EtcdUrls.Parse(argument.Value).All(url => url.IsLocal || url.Host == member.Address));
             return member with { ExtraArgs = [.. arguments] };
         }

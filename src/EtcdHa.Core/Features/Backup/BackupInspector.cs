@@ -89,7 +89,7 @@ internal sealed class BackupInspector(ClusterContext context)
             found.Answers.Add((member, answer));
             if (answer.Of(texts).TryGetValue(caPath, out string? ca))
             {
-                cas.Add(ca);
+                cas.Add(Pem.OnlyCertificates(ca));
             }
 
             if (answer.Of(texts).TryGetValue(MemberSteps.ManifestPath, out string? manifest))

@@ -120,7 +120,15 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         IReadOnlyList<EtcdClusterMember> entries, Func<EtcdClusterMember, ObservedHost?> hostOf, CancellationToken cancellationToken)
     {
         await Survey.InspectAsync(entries.Where(entry => hostOf(entry) is null).Select(GuessHost), cancellationToken);
-        return [.. entries.Select(entry => new FoundMember(entry, hostOf(entry)?.Via ?? GuessHost(entry), hostOf(entry)))];
+
+        // A host that stood for two members would have two votes.
+        HashSet<string> taken = [];
+        return
+        [
+            .. entries.Select(entry => hostOf(entry) is { } host && taken.Add(host.Via.Address)
+                ? new FoundMember(entry, host.Via, host)
+                : new FoundMember(entry, GuessHost(entry), null)),
+        ];
     }
 
     protected EtcdClusterMember[] Named(IReadOnlyList<EtcdClusterMember> entries)

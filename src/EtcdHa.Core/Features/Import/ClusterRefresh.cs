@@ -39,8 +39,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         // Use the staged CA and cluster ID only if the staging folder is the topology's. Otherwise the refresh could follow another cluster
         // that now runs on one of the topology's addresses.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, Given);
-        EtcdTopology stale = isStagedOwn && Given is { ClusterId: null, IsTokenGenerated: true }
-            ? Given with { InitialClusterToken = staged!.InitialClusterToken, ClusterId = staged.ClusterId }
+        EtcdTopology stale = isStagedOwn && Given.IsTokenGenerated && (Given.ClusterId ?? staged!.ClusterId) == staged!.ClusterId
+            ? Given with { InitialClusterToken = staged.InitialClusterToken, ClusterId = staged.ClusterId }
             : Given;
         ClusterIdentity known = isStagedOwn ? IdentityWithStaged(stale, staged!) : ClusterIdentity.Of(stale);
         await Survey.InspectAsync(Given.Members, cancellationToken);
@@ -49,7 +49,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             ? ClusterRecognition.Identify(stale, known, _clusters, SourceCluster)
             : ClusterRecognition.WithoutData(stale, known, Survey.Hosts)) ?? throw NotFound();
         (IReadOnlyList<EtcdClusterMember> agreed, bool isFromEtcd) = await AgreedMembersAsync(cluster, cancellationToken);
-        FoundMember[] listed = await FindHostsAsync(agreed, entry => HostByIdentity(entry, cluster.Id), cancellationToken);
+        FoundMember[] listed = await FindHostsAsync(agreed, entry => HostByIdentity(entry, agreed, cluster.Id), cancellationToken);
         FoundMember[] members =
         [
             .. await Task.WhenAll(listed.Select(member => FollowNameAsync(member, cluster.Id, cancellationToken))),
@@ -245,11 +245,14 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     }
 
     // Since the topology was written, a member may have been renamed or moved, and its address reused. So a name alone is no evidence.
-    private ObservedHost? HostByIdentity(EtcdClusterMember entry, string id)
+    // Any host can claim another member's ID, so the host at a member's address stands only for that member.
+    private ObservedHost? HostByIdentity(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, string id)
     {
         ObservedHost[] witnesses = HostsOfCluster(id);
-        return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
-            ?? witnesses.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
+        ObservedHost[] candidates =
+            [.. witnesses.Where(h => IsAt(h.Via, entry) || !entries.Any(e => IsAt(h.Via, e))).OrderBy(h => !IsAt(h.Via, entry))];
+        return candidates.FirstOrDefault(h => h.MemberId == entry.Id)
+            ?? candidates.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
             ?? Survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && IsConfiguredAsEntry(h) && TrustsClusterCa(h));
 
         bool IsConfiguredAsEntry(ObservedHost host) => (host.ClusterId ?? id) == id && (host.Name ?? host.Config?.NodeName) == entry.Name;
@@ -266,7 +269,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     private async Task<(IReadOnlyList<EtcdClusterMember> Members, bool IsFromEtcd)> AgreedMembersAsync(
         SurveyedCluster cluster, CancellationToken cancellationToken)
     {
-        await FindHostsAsync(ConfiguredMembers(HostsOfCluster(cluster.Id)), entry => HostByIdentity(entry, cluster.Id), cancellationToken);
+        List<EtcdClusterMember> first = ConfiguredMembers(HostsOfCluster(cluster.Id));
+        await FindHostsAsync(first, entry => HostByIdentity(entry, first, cluster.Id), cancellationToken);
         ObservedHost[] hosts = HostsOfCluster(cluster.Id);
         List<EtcdClusterMember> configured = ConfiguredMembers(hosts);
         IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =

@@ -34,7 +34,8 @@ internal static class ImportReport
             .. Differs(folder.CaCertificatePath, found.Certificates.CaPem) ? ["the CA"] : Array.Empty<string>(),
             .. found.Topology.Members.Where(HasOtherLeaves).Select(member => member.Name),
         ];
-        return (diff.Length == 0 ? "The topology is up to date." : $"The refresh changes the topology:\n{TerminalText.SetOff(diff)}")
+        string unchanged = found.Declined.Count == 0 ? "The topology is up to date." : "The refresh leaves the topology unchanged.";
+        return (diff.Length == 0 ? unchanged : $"The refresh changes the topology:\n{TerminalText.SetOff(diff)}")
             + (renewed.Length == 0 ? "" : $"\nThe staging folder gets the current certificates of {string.Join(", ", renewed)}.");
 
         bool Differs(string path, string pem) => folder.Files.ReadText(path) != pem;

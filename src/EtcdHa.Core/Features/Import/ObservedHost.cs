@@ -273,7 +273,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             answer => answer.Values("certificate") is { } encoded && encoded.Length == files.Count && encoded.All(t => Base64.IsValid(t))
                 ? encoded : throw answer.Unreadable());
         return files.Zip(await session.QueryAsync(query, cancellationToken)).Where(f => f.Second.Length > 0).DistinctBy(f => f.First.Name)
-            .ToDictionary(f => f.First.Name, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)));
+            .ToDictionary(f => f.First.Name, f => Pem.OnlyCertificates(Encoding.UTF8.GetString(Convert.FromBase64String(f.Second))));
     }
 
     private PlacedCertificate? Placed(string name) => Certificates.TryGetValue(name, out string? pem) ? new(pem, default) : null;

@@ -43,6 +43,16 @@ internal sealed class RefreshedSettings(EtcdTopology stale, IReadOnlyDictionary<
             claims.Require([member.Name], $"give {member} the address {member.Address}");
         }
 
+        // The keys of a member go to its SSH target.
+        foreach (EtcdMember member in refreshed.Members.Where(HasOtherHost))
+        {
+            claims.Require([member.Name], $"log in to {member} at {HostOf(member)}");
+        }
+
+        bool HasOtherHost(EtcdMember member) => stale.Members.Any(old => old.Address == member.Address && HostOf(old) != HostOf(member));
+
+        static string HostOf(EtcdMember member) => member.SshTargetOrDefault().HostName;
+
         string[] Witnesses(string entry, bool isListed)
             => [.. hosts.Where(host => host.Value.ConfiguredCluster?.Split(',').Contains(entry) == isListed).Select(host => host.Key)];
     }
@@ -64,7 +74,7 @@ internal sealed class RefreshedSettings(EtcdTopology stale, IReadOnlyDictionary<
         return refreshed with
         {
             InitialClusterToken = token == NoToken ? null : token,
-            IsTokenGenerated = tokens.Count == 0 && stale.IsTokenGenerated,
+            IsTokenGenerated = stale.IsTokenGenerated && token == NoToken && !tokens.ContainsValue(NoToken),
             BackupSchedule = claims.Shared(
                 "backup schedule", Shown(stale.BackupSchedule),
                 hosts.ToDictionary(host => host.Key, host => Shown(host.Value.AppliedSettings.Schedule)),

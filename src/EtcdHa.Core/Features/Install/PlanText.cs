@@ -46,7 +46,8 @@ internal static class PlanText
         IEnumerable<string> diffs =
             from step in plan.Steps
             where step.HostName is not null && step.Component != EtcdComponent.Files
-            let lines = TextDiff.ChangedLines(step.Diff).Select(line => $"  {line[0]} {line[1..].Trim()}")
+            let lines = TextDiff.ChangedLines(step.Diff)
+                .Select(line => $"  {line[0]} {TerminalText.Cut(line[1..].Trim(), TerminalText.MaxSentence)}")
             where lines.Any()
             group step.Member by (step.Target, Lines: string.Join('\n', lines)) into same
             select $"{string.Join(", ", same)}: {same.Key.Target}\n{same.Key.Lines}";
@@ -135,7 +136,7 @@ internal static class PlanText
 
             foreach (string line in step.Diff.Split('\n', StringSplitOptions.RemoveEmptyEntries))
             {
-                text.Append(Indent).Append(line).Append('\n');
+                text.Append(Indent).Append(TerminalText.Cut(line, TerminalText.MaxSentence)).Append('\n');
             }
         }
 

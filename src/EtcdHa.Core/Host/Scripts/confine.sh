@@ -9,6 +9,14 @@ umask 022
 bind() { mount -n --bind -- "$1" "$2" && mount -n -o "remount,bind,nosuid,$3" -- "$1" "$2"; }
 # The sources are opened first, because they may be in /tmp.
 exec 4< "$program" 5< "${ETCDCTL_CACERT:-/dev/null}" 6< "${ETCDCTL_CERT:-/dev/null}" 7< "${ETCDCTL_KEY:-/dev/null}"
+# Whoever can replace the program may also be able to replace these files with links to any file of the host. So the key must be in its
+# folder, and only certificates are copied from the other two files.
+if [ -n "${ETCDCTL_KEY:-}" ]; then
+    case $(readlink /proc/self/fd/7) in
+        "$(readlink -f -- "${ETCDCTL_KEY%/*}")"/*) ;;
+        *) echo "$ETCDCTL_KEY is a link to a file outside its folder. Replace the link with the key." >&2; exit 1 ;;
+    esac
+fi
 mount --make-rprivate /
 mount -n -t tmpfs -o mode=755,nosuid,nodev,size=512m etcdha /tmp
 mkdir /tmp/dev /tmp/etcd /tmp/work
@@ -22,8 +30,9 @@ program=/etcd/${program##*/}
 cat <&4 > "/tmp$program"
 chmod 755 "/tmp$program"
 if [ -n "${ETCDCTL_KEY:-}" ]; then
-    cat <&5 > /tmp/etcd/ca.crt
-    cat <&6 > /tmp/etcd/client.crt
+    certificates() { sed -n '/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p'; }
+    certificates <&5 > /tmp/etcd/ca.crt
+    certificates <&6 > /tmp/etcd/client.crt
     cat <&7 > /tmp/etcd/client.key
     export ETCDCTL_CACERT=/etcd/ca.crt ETCDCTL_CERT=/etcd/client.crt ETCDCTL_KEY=/etcd/client.key
 fi

@@ -344,7 +344,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         {
             pipeline.WriteWarning(
                 "These differences were left unchanged. Compare-EtcdCluster shows them again:"
-                    + string.Concat(differences.GroupBy(d => d.Difference)
+                    + string.Concat(differences.GroupBy(d => TerminalText.Line(d.Difference, TerminalText.MaxSentence))
                         .Select(same => $"\n  {string.Join(", ", same.Select(d => d.Member.Name).Distinct())}: {same.Key}")));
         }
     }

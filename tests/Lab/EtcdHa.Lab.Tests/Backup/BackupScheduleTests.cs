@@ -119,6 +119,11 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         {
             leader.TryRoot("systemctl start etcdha-backup; sh /var/lib/etcdha/backup.sh --is-leader");
             Assert.Matches("attacker [1-9]", Schedule("Get").Reason);
+
+            const string Key = "/etc/kubernetes/pki/etcd/healthcheck-client.key";
+            using IDisposable link = leader.Inject($"mv {Key} {Key}.real; ln -s /etc/shadow {Key}", $"mv {Key}.real {Key}");
+            leader.TryRoot("systemctl start etcdha-backup");
+            Assert.Contains("is a link to a file outside its folder", Schedule("Get").Reason, StringComparison.Ordinal);
         }
 
         // The owner starts a process named etcd in a user namespace, with the database open and another program mounted as etcdctl.

@@ -41,6 +41,50 @@ public sealed class HostileHostTests(OwnClusters clusters)
         for record in ../clusters/*; do sed -i 's/^\([^ ]*\) [0-9]*/\1 5000000/' "$record"; done
         """;
 
+    // The first host wins every tie that the order of the hosts decides.
+    [LabFact]
+    public void The_first_host_gets_no_second_vote_and_cannot_hide_a_CA()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/ops");
+        folder.ConfirmRefresh(false);
+        string ca = File.ReadAllText(folder.Staging + "/pki/etcd/ca.crt");
+        string header = hosts[1].Root("head -c 256 /var/lib/etcd/member/wal/0*.wal | base64 -w0");
+        hosts[0].Root($$"""
+            {{Lasting}}
+            echo {{header}} | base64 -d > /var/lib/etcd/member/wal/zz.wal
+            sed s/CERTIFICATE/OTHER/ /root/own.crt >> etcd/ca.crt
+            kill -STOP $(systemctl show -p MainPID --value kubelet)
+            sed -i 's|^    - etcd$|&\n    - "--log-outputs=x\\n{{Marker}}"|' /etc/kubernetes/manifests/etcd.yaml
+            """);
+        using var thaw = new InjectedFault(() => hosts[0].Root("kill -CONT $(systemctl show -p MainPID --value kubelet)"));
+
+        folder.Run("T | Import-EtcdCluster -Refresh");
+
+        Assert.DoesNotContain(Marker, File.ReadAllText(folder.TopologyFile), StringComparison.Ordinal);
+        Assert.Equal(ca, File.ReadAllText(folder.Staging + "/pki/etcd/ca.crt"));
+
+        hosts[0].Root("rm /var/lib/etcd/member/wal/zz.wal");
+        using IDisposable absence = Faults.WithoutRoute(hosts[1]);
+        using var first = OperatorFolder.Import(folder.Path + "-first", "");
+
+        Assert.Empty(first.Succeed("(T).Members | Where-Object Name -ne infra0 | ForEach-Object ExtraArgs").Output);
+        Assert.DoesNotContain("\n" + Marker, first.ImportWarnings, StringComparison.Ordinal);
+        Assert.Equal(ca, File.ReadAllText(first.Staging + "/pki/etcd/ca.crt"));
+    }
+
+    [LabFact]
+    public void The_refresh_of_an_unchanged_single_node_asks_nothing_and_keeps_its_token()
+    {
+        LabHost host = LabEnvironment.Hosts()[0];
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/ops", $"{host}={host.Address}");
+        folder.ConfirmRefresh(false);
+
+        string token = folder.Succeed("(T | Import-EtcdCluster -Refresh).InitialClusterToken").As<string>().Single();
+
+        Assert.Contains($"--initial-cluster-token={token}", host.Root($"cat {MemberData.Manifest}"), StringComparison.Ordinal);
+    }
+
     [LabTheory]
     [InlineData(true)]
     [InlineData(false)]
