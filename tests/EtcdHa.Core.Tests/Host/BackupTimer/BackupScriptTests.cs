@@ -250,6 +250,7 @@ public sealed class BackupScriptTests
         host.Write(BackupUnits.ScriptPath, BackupScript.For(topology, topology.Members[0], schedule ?? new()));
         host.Write("/var/lib/etcd/member/snap/db", "");
         host.Write("/etc/kubernetes/pki/etcd/healthcheck-client.key", "");
+        host.Write("/etc/kubernetes/pki/etcd/healthcheck-client.crt", "");
         if (!File.Exists(host[CaPath]))
         {
             host.Write(CaPath, "");
