@@ -73,6 +73,7 @@ $soakFolders = [ordered] @{
     runbooks      = 'Runbooks'
     recovery      = 'Membership', 'Restore', 'Backup'
     rescue        = 'Rescue'
+    causes        = 'Causes'
     operations    = 'Certificates', 'CaRotation', 'Upgrade', 'Maintenance', 'ControlPlane'
     safety        = 'Cluster', 'Status', 'Configuration'
     install       = 'Install', 'Import', 'Preflight', 'Transport', 'Staging', 'Uninstall'

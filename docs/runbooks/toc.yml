@@ -1,6 +1,7 @@
 - name: Runbooks
 - href: install.md
 - href: check-health.md
+- href: troubleshooting.md
 - href: replace-host.md
 - href: add-remove-member.md
 - href: renew-certificates.md

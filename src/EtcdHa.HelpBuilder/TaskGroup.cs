@@ -48,7 +48,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link B
             ["New-EtcdExternalConfig", "Copy-EtcdClientFiles", "Test-EtcdExternalConfig", "Update-EtcdExternalConfig"]),
         new(
             "Check and monitor",
-            ["docs/runbooks/check-health.md", "docs/runbooks/unattended-jobs.md"],
+            ["docs/runbooks/check-health.md", "docs/runbooks/troubleshooting.md", "docs/runbooks/unattended-jobs.md"],
             new("Monitoring etcd", Etcd + "op-guide/monitoring/"),
             [
                 "Get-EtcdCluster", "Test-EtcdClusterHealth", "Get-EtcdMember", "Compare-EtcdCluster", "Measure-EtcdCluster",

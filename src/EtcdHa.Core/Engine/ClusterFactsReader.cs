@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -179,6 +180,9 @@ internal sealed class ClusterFactsReader(
             host => parts.HasFlag(FactParts.Faults) && !facts.IsForeign(host.Member) && !facts.IsHealthy(host.Member)
                 ? _hostReader.ExplainAsync(host, cancellationToken)
                 : Task.FromResult(host)));
+        Task<FoundCauses> causes = parts.HasFlag(FactParts.Causes)
+            ? new CauseReader(facts, hosts, clock).ReadAsync(Limits.Member, cancellationToken)
+            : Task.FromResult(FoundCauses.None);
         PeerLink[] links = [];
         EtcdMember[] awaiting = [];
         if (parts.HasFlag(FactParts.Peers) && PeerClients is var (_, tunneled))
@@ -193,6 +197,7 @@ internal sealed class ClusterFactsReader(
             Hosts = [.. (await explained).Select(h => awaiting.Contains(h.Member) ? h with { IsAwaitingFirstQuorum = true } : h)],
             Comparison = await comparison,
             Links = links,
+            Causes = await causes,
         };
     }
 

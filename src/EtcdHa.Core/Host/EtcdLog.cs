@@ -77,7 +77,7 @@ internal static partial class EtcdLog
         return (flag, TerminalText.Line(error).TrimEnd('.'));
     }
 
-    /// <summary>Returns the port that was in use, according to messages from <see cref="LastErrors"/>; null if there is none.</summary>
+    /// <summary>Returns the port that was in use, according to messages from <c>LastErrors</c>; null if there is none.</summary>
     public static int? BusyPort(string errors)
         => AddressInUse().Match(errors) is { Success: true } match ? int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture) : null;
 
@@ -101,9 +101,12 @@ internal static partial class EtcdLog
     /// </summary>
     /// <param name="lines">Oldest first.</param>
     /// <param name="isRunning">If etcd is running, only errors are returned.</param>
-    public static string LastErrors(IEnumerable<string> lines, bool isRunning)
+    public static string LastErrors(IEnumerable<string> lines, bool isRunning) => LastErrors(Parse(lines), isRunning);
+
+    /// <inheritdoc cref="LastErrors(IEnumerable{string}, bool)"/>
+    public static string LastErrors(IEnumerable<LogLine> lines, bool isRunning)
     {
-        LogLine[] messages = [.. Parse(lines).Where(l => l.Text.Length > 0)];
+        LogLine[] messages = [.. lines.Where(l => l.Text.Length > 0)];
         EtcdLogLevel? worst = messages.Max(l => l.Level);
         if (worst >= EtcdLogLevel.Error)
         {
@@ -119,23 +122,23 @@ internal static partial class EtcdLog
         return flagError ?? RemoteText.LastDistinct(messages.Select(l => l.Text), 1);
     }
 
-    /// <summary>Whether messages from <see cref="LastErrors"/> say that the member's data is lost or unusable.</summary>
+    /// <summary>Whether messages from <c>LastErrors</c> say that the member's data is lost or unusable.</summary>
     public static bool ReportsDataLoss(string errors)
         => DataLossMessages.Any(words => errors.Contains(words, StringComparison.Ordinal)) || ReportsDamage(errors);
 
-    /// <summary>Whether messages from <see cref="LastErrors"/> say that etcd cannot open the member's data because it is damaged.</summary>
+    /// <summary>Whether messages from <c>LastErrors</c> say that etcd cannot open the member's data because it is damaged.</summary>
     public static bool ReportsDamage(string errors) => DamageMessages.Any(words => errors.Contains(words, StringComparison.Ordinal));
 
     /// <summary>Whether the damage is in the Raft log. The database may then be intact, and a restore uses only the database.</summary>
     public static bool ReportsLogDamage(string errors) => errors.Contains(LogDamage, StringComparison.Ordinal);
 
-    /// <summary>Whether messages from <see cref="LastErrors"/> say that another member leads the cluster, and has a longer log.</summary>
+    /// <summary>Whether messages from <c>LastErrors</c> say that another member leads the cluster, and has a longer log.</summary>
     public static bool ReportsOtherLeader(string errors) => errors.Contains(BehindLeader, StringComparison.Ordinal);
 
-    /// <summary>Whether messages from <see cref="LastErrors"/> say that the cluster has removed the member.</summary>
+    /// <summary>Whether messages from <c>LastErrors</c> say that the cluster has removed the member.</summary>
     public static bool ReportsRemoval(string errors) => errors.Contains(Removed, StringComparison.Ordinal);
 
-    private static IEnumerable<LogLine> Parse(IEnumerable<string> lines) => ContainerLines.Join(lines).Select(LogLine.Parse);
+    public static IEnumerable<LogLine> Parse(IEnumerable<string> lines) => ContainerLines.Join(lines).Select(LogLine.Parse);
 
     // Matches the error for flags that can be parsed but are invalid together (etcdmain/etcd.go).
     [GeneratedRegex("^(failed to verify|error verifying) flags")]

@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
@@ -28,6 +29,20 @@ internal sealed record EtcdUnit(string Name, string State)
                 "$(systemctl is-active -- "$name" 2>/dev/null)" "$(systemctl is-enabled -- "$name" 2>/dev/null)"
         done
         """;
+
+    /// <summary>The user ID of the stopped service; null if it is unknown, or if etcd's service is running.</summary>
+    public static HostQuery<long?> UserQuery { get; } = new(
+        $$"""
+        { {{Script}}
+        } | while IFS='|' read -r row name state enabled; do
+            user=$(systemctl show -p User -- "$name"); user=${user#User=}
+            case $user in *[!0-9]*) user=$(id -u -- "$user") || user=unknown ;; esac
+            printf '%s|%s|%s|%s\netcd-service-user|%s|%s\n' "$row" "$name" "$state" "$enabled" "$name" "${user:-0}"
+        done
+        """.ReplaceLineEndings("\n"),
+        answer => long.TryParse(
+            answer.Rows("etcd-service-user", 2).FirstOrDefault(row => row[0] == ReadStopped(answer)?.Name)?[1],
+            CultureInfo.InvariantCulture, out long id) ? id : null);
 
     /// <summary>Finds the unit of a member. The result is null if there is none, or if the choice is unclear.</summary>
     public static HostQuery<EtcdUnit?> Query(HostQuery<HostEtcd> etcd) => new(

@@ -80,6 +80,9 @@ public enum EtcdHostCheckKind
     /// <summary>Reports whether etcd's data directory contains data, and which member that data belongs to.</summary>
     DataDirectory,
 
+    /// <summary>The file system of existing data is writable, and etcd's user owns the data.</summary>
+    DataAccess,
+
     /// <summary>Checks that the member's existing certificates and private keys are valid.</summary>
     Certificates,
 

@@ -66,6 +66,9 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The active alarms, such as <c>NOSPACE</c>. The cluster rejects writes while an alarm is active.</summary>
     public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
+    /// <summary>On a stacked cluster, the state of each node's API server, such as <c>infra0: ready</c>. Otherwise empty.</summary>
+    public IReadOnlyList<string> ApiServers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+
     /// <summary>The members that have not finished joining the cluster: they do not vote yet, or have never started.</summary>
     public IReadOnlyList<string> PendingMembers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 

@@ -102,6 +102,54 @@ public enum EtcdFindingId
     /// <summary>The kubelet is not running or does not start at boot, so etcd would not be restarted after a failure.</summary>
     KubeletDown,
 
+    /// <summary>A firewall drops or rejects connections to a member's peer port or client port.</summary>
+    PortBlocked,
+
+    /// <summary>A host no longer has its member's address.</summary>
+    AddressMissing,
+
+    /// <summary>The other members reject a member's peer certificate.</summary>
+    PeerCertificateRejected,
+
+    /// <summary>Another program uses one of etcd's ports.</summary>
+    PortInUse,
+
+    /// <summary>The container runtime is not running, or does not serve the kubelet.</summary>
+    RuntimeDown,
+
+    /// <summary>The kubelet and the container runtime use different cgroup drivers.</summary>
+    CgroupDriverMismatch,
+
+    /// <summary>The kubelet does not start, because swap is on.</summary>
+    SwapEnabled,
+
+    /// <summary>The kubelet cannot pull the etcd image or the sandbox image.</summary>
+    ImageNotPulled,
+
+    /// <summary>The kubelet keeps stopping etcd, for example because a probe fails.</summary>
+    EtcdStoppedByKubelet,
+
+    /// <summary>The manifest folder has a second file that defines the etcd pod.</summary>
+    DuplicateManifest,
+
+    /// <summary>The file system of etcd's data is read-only.</summary>
+    DiskReadOnly,
+
+    /// <summary>etcd's user does not own the data.</summary>
+    DataOwnerWrong,
+
+    /// <summary>etcd was killed for lack of memory.</summary>
+    OutOfMemory,
+
+    /// <summary>A host's clock differs from those of the other hosts.</summary>
+    ClockWrong,
+
+    /// <summary>A member's database or write-ahead log is damaged.</summary>
+    DataDamaged,
+
+    /// <summary>The API server of a stacked member is not ready, although etcd is healthy.</summary>
+    ApiServerNotReady,
+
     /// <summary>A setting endangers the data or the security of the cluster, such as <c>--force-new-cluster</c>.</summary>
     DangerousSetting,
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Errors;
 using EtcdHa.Tests.Engine;
 

@@ -1,5 +1,3 @@
-using EtcdHa.Core.Cluster.Managers;
-
 // The tests use the mutated copies of these types, not the originals in EtcdHa.Core.
 extern alias rules;
 
@@ -28,7 +26,7 @@ global using InspectedHost = rules::EtcdHa.Core.Cluster.Safety.InspectedHost;
 global using KeepDataRequest = rules::EtcdHa.Core.Cluster.Safety.KeepDataRequest;
 global using KnownRevision = rules::EtcdHa.Core.Cluster.Safety.KnownRevision;
 global using KubeadmConfigCheck = rules::EtcdHa.Core.Cluster.Safety.KubeadmConfigCheck;
-global using ManagerRule = rules::EtcdHa.Core.Cluster.Safety.ManagerRule;
+global using ManagerRule = rules::EtcdHa.Core.Cluster.Managers.ManagerRule;
 global using MemberListRule = rules::EtcdHa.Core.Cluster.Safety.MemberListRule;
 global using MembershipRequest = rules::EtcdHa.Core.Cluster.Safety.MembershipRequest;
 global using Ownership = rules::EtcdHa.Core.Cluster.Safety.Ownership;

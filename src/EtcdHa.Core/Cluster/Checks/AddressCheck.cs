@@ -7,14 +7,19 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks that the member's address is assigned to the host, because etcd listens on that address.</summary>
 internal sealed class AddressCheck : IHostCheck
 {
-    public HostQuery Query(CheckSubject subject) => new("""
+    /// <summary>The host's addresses; empty if they are unknown.</summary>
+    public static HostQuery<IPAddress[]> Addresses { get; } = new(
+        """
         if command -v ip >/dev/null; then ip -o addr show | sed -n 's/.* inet6\{0,1\} \([^ /]*\).*/address|\1/p'
         else hostname -I | tr ' ' '\n' | sed -n 's/^\(..*\)/address|\1/p'; fi
-        """);
+        """,
+        answer => [.. answer.Values("address").Where(a => IPAddress.TryParse(a, out _)).Select(IPAddress.Parse)]);
+
+    public HostQuery Query(CheckSubject subject) => Addresses;
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
-        IPAddress[] own = [.. answer.Values("address").Where(a => IPAddress.TryParse(a, out _)).Select(IPAddress.Parse)];
+        IPAddress[] own = answer.Of(Addresses);
         string others = string.Join(", ", own.Where(a => !IPAddress.IsLoopback(a) && !a.IsIPv6LinkLocal).AsEnumerable());
         string desired = subject.Member.Address;
         yield return own.Length == 0 ? Unknown(EtcdHostCheckKind.Address, "its addresses")

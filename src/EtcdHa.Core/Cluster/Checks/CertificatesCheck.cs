@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
@@ -10,6 +11,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// </summary>
 internal sealed class CertificatesCheck : IHostCheck
 {
+    public bool AppliesTo(HostKind kind) => kind == HostKind.Dedicated;
+
     public HostQuery Query(CheckSubject subject) => MemberFilesChecker.Query(subject, subject.Expected, subject.Now);
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)

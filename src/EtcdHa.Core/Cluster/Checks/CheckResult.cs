@@ -1,12 +1,15 @@
 namespace EtcdHa.Core.Cluster.Checks;
 
-/// <summary>The result of one preflight check. It does not record which host or member was checked.</summary>
+/// <summary>The result of one host check. It does not record which host or member was checked.</summary>
 internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Severity, string Finding, string Remedy = "")
 {
     /// <summary>What was checked, such as a path or a port. Empty if the check has one result per host.</summary>
     public string Target { get; init; } = "";
 
     public object? Value { get; init; }
+
+    /// <summary>The shell commands that apply the remedy on the host.</summary>
+    public IReadOnlyList<string> Commands { get; init; } = [];
 
     public bool IsFixedByInstall { get; init; }
 

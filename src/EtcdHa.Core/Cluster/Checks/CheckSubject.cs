@@ -1,9 +1,13 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Checks;
 
-/// <summary>The input of a preflight check.</summary>
+/// <summary>The input of a host check.</summary>
 internal sealed record CheckSubject(
     EtcdTopology Topology, EtcdMember Member, string HostName, ExpectedFiles Expected, CheckOptions Options, DateTimeOffset Now)
-    : MemberTarget(Topology, Member, HostName, Expected.StagingPath ?? "");
+    : MemberTarget(Topology, Member, HostName, Expected.StagingPath ?? "")
+{
+    public HostKind Kind => HostKind.Of(Topology);
+}

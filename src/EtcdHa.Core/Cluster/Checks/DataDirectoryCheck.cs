@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -9,6 +10,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks which member and cluster own an existing data directory, because etcd starts on any data that it finds.</summary>
 internal sealed class DataDirectoryCheck : IHostCheck
 {
+    public bool AppliesTo(HostKind kind) => kind == HostKind.Dedicated;
+
     public HostQuery Query(CheckSubject subject)
         => DataDirectoryState.Query(subject.Topology, subject.Member) with { Steps = ManifestCheck.Steps };
 

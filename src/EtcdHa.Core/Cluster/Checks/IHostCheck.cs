@@ -1,10 +1,13 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Checks;
 
-/// <summary>A preflight check of one host: a query, and the evaluation of its answer.</summary>
+/// <summary>A check of one host, for the preflight and the diagnosis: a query, and the evaluation of its answer.</summary>
 internal interface IHostCheck
 {
+    bool AppliesTo(HostKind kind) => true;
+
     /// <summary>If a command in the query's script fails, the script continues, and the answer lacks that command's lines.</summary>
     HostQuery Query(CheckSubject subject);
 

@@ -129,6 +129,11 @@ internal static class ImageCheck
     private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(
         CheckSubject subject, HostAnswer inspection)
     {
+        if (!subject.Kind.HasStaticPod)
+        {
+            return (null, null, null);
+        }
+
         try
         {
             KubeletFacts facts = inspection.Of(KubeletFacts.Query);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
@@ -13,6 +14,8 @@ internal sealed class InotifyCheck : IHostCheck
 {
     // One each for manifests, volume plugins, plugin sockets, the serving certificate and cgroups.
     private const int KubeletInstances = 5;
+
+    public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
 
     // The read builtin cannot replace cat: it reads one byte at a time, and these /proc files return data only for the first read.
     public HostQuery Query(CheckSubject subject) => new("""

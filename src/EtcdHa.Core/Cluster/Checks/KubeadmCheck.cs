@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Host;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
@@ -10,6 +11,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// </summary>
 internal sealed class KubeadmCheck : IHostCheck
 {
+    public bool AppliesTo(HostKind kind) => kind == HostKind.Dedicated;
+
     public HostQuery Query(CheckSubject subject) => new("""
         if command -v kubeadm >/dev/null; then printf 'kubeadm|%s\n' "$(timeout 10 kubeadm version -o short 2>/dev/null)"; fi
         """);

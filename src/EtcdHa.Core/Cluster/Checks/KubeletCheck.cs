@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -9,6 +10,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks that the kubelet is installed, is running, and matches the topology's Kubernetes version.</summary>
 internal sealed class KubeletCheck : IHostCheck
 {
+    public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
+
     public HostQuery Query(CheckSubject subject)
         => KubeletFacts.Query with { Steps = [new UnitStep(MemberSteps.KubeletUnit, [subject.Kubelet.DropInPath], "")] };
 
@@ -18,13 +21,13 @@ internal sealed class KubeletCheck : IHostCheck
         KubeletFacts facts = answer.Of(KubeletFacts.Query);
         EtcdHostException? error = KubeletInstaller.UnusableReason(unit, facts.Version) is { } id
             ? new EtcdHostException(id, subject.HostName)
-            : KubernetesNode.Refusal(subject.HostName, subject.Member, facts.Kubeconfig);
+            : subject.Kind == HostKind.Dedicated ? KubernetesNode.Refusal(subject.HostName, subject.Member, facts.Kubeconfig) : null;
         if (error is not null)
         {
             return [CheckResult.Of(EtcdHostCheckKind.Kubelet, error, subject.HostName)];
         }
 
-        bool isConfigured = answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File;
+        bool isConfigured = subject.Kind != HostKind.Dedicated || answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File;
         return [OfUnit(unit, isConfigured), OfVersion(facts.Version!, subject.Topology.KubernetesVersion)];
     }
 
@@ -50,7 +53,7 @@ internal sealed class KubeletCheck : IHostCheck
         return error with { IsFixedByInstall = true };
     }
 
-    private static CheckResult OfVersion(string version, string desired)
+    public static CheckResult OfVersion(string version, string desired)
     {
         KubeletRelease? release = KubeletRelease.Read(version);
         if (release is null)

@@ -1,7 +1,9 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
+using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
 
 namespace EtcdHa.Core.Cluster.Checks;
@@ -12,32 +14,48 @@ internal sealed class ManifestCheck : IHostCheck
     public static IReadOnlyList<HostStep> Steps { get; } =
         [new FileStep(MemberSteps.ManifestPath, default, HostStep.RootOwner, MemberSteps.PrivateFileMode, "")];
 
+    public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
+
     public HostQuery Query(CheckSubject subject) => ManifestFolder.Query with { Steps = Steps, Needs = [HostEtcd.ManifestQuery] };
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
-        yield return OfManifest(subject, answer) with { Target = MemberSteps.ManifestPath };
+        if (subject.Kind == HostKind.Dedicated)
+        {
+            yield return OfManifest(subject, answer) with { Target = MemberSteps.ManifestPath };
+        }
+
         if (answer.Of(ManifestFolder.Query) is not { } folder)
         {
             yield return Unknown(EtcdHostCheckKind.ManifestFolder, "the contents of the manifest folder");
             yield break;
         }
 
-        if (folder.Others.Count == 0)
+        string[] others = [.. folder.Others.Except(subject.Kind.OwnManifests).Order(StringComparer.Ordinal)];
+        if (others.Length == 0)
         {
             yield return Pass(EtcdHostCheckKind.ManifestFolder, "the manifest folder has no other files");
         }
 
         const string Remedy = "Move the file out of the manifest folder, unless its pod is meant to run.";
-        foreach (string path in folder.Others.Order(StringComparer.Ordinal))
+        foreach (string path in others)
         {
             CheckResult result = folder.OtherEtcds.Contains(path)
-                ? Error(
-                    EtcdHostCheckKind.ManifestFolder,
-                    $"{path} is another etcd manifest; the kubelet runs every file in the manifest folder, even backup copies", Remedy)
+                ? OfOtherEtcd(subject.Member, path)
                 : Warn(EtcdHostCheckKind.ManifestFolder, $"the kubelet also runs {path}, which is in the manifest folder", Remedy);
             yield return result with { Target = path };
         }
+    }
+
+    /// <summary>The kubelet stops the pod when it loses a file that defines it, and finds the other file only at its next start.</summary>
+    public static CheckResult OfOtherEtcd(EtcdMember member, string path)
+    {
+        CheckResult error = Error(
+            EtcdHostCheckKind.ManifestFolder,
+            $"{TerminalText.Line(path)} is another etcd manifest; the kubelet runs every file in the manifest folder, even backup copies",
+            $"On {member}, move the file out of the manifest folder. etcd restarts, so change one host at a time:");
+        string move = $"mv --backup=numbered {PosixShell.Word(path)} {KubeadmNode.Folder}/";
+        return error with { Commands = [move, "systemctl restart kubelet"] };
     }
 
     private static CheckResult OfManifest(CheckSubject subject, HostAnswer answer)

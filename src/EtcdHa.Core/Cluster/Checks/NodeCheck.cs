@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using static EtcdHa.Core.Cluster.Checks.CheckResult;
@@ -7,6 +8,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks the host's cgroup version and its name, which becomes part of the etcd pod's name.</summary>
 internal sealed class NodeCheck : IHostCheck
 {
+    public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
+
     public HostQuery Query(CheckSubject subject) => KubeletFacts.Query;
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)

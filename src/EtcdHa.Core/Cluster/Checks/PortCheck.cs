@@ -35,7 +35,7 @@ internal sealed class PortCheck : IHostCheck
         done
         """.ReplaceLineEndings("\n"))
     {
-        Needs = [HostEtcd.ManifestQuery],
+        Needs = subject.Kind.HasStaticPod ? [HostEtcd.ManifestQuery] : [HostEtcd.ManifestQuery, EtcdProcess.Query(subject.Topology)],
     };
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
@@ -93,7 +93,11 @@ internal sealed class PortCheck : IHostCheck
             string text = $"{program} (process {id}{(user is null ? "" : ", user " + user)}{(unit.Length == 0 ? "" : ", " + unit)}"
                 + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown directory"})" : ")");
             int processId = int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
-            yield return new(processId, text, isEtcd, IsMember: isEtcd && user is null && hasMemberSettings);
+
+            // A service can have its settings in variables or in a file.
+            bool isOwnService = !subject.Kind.HasStaticPod
+                && answer.Of(EtcdProcess.Query(subject.Topology)).Any(p => p.Id == processId && p.IsOf(subject.Topology, subject.Member));
+            yield return new(processId, text, isEtcd, IsMember: isOwnService || (isEtcd && user is null && hasMemberSettings), unit);
         }
     }
 
@@ -114,10 +118,22 @@ internal sealed class PortCheck : IHostCheck
             { IsMember: true } => Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}"),
             _ => Error(
                 Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
-                $"Stop the process that uses the port (and any service that starts that process), or {another}"),
+                $"Stop the process that uses the port (and any service that starts that process), or {another}") with
+            {
+                Commands = [holder.StopCommand],
+            },
         };
         return result with { Target = target, Value = holder?.Id };
     }
 
-    private sealed record Listener(int Id, string Text, bool IsEtcd, bool IsMember);
+    private sealed record Listener(int Id, string Text, bool IsEtcd, bool IsMember, string Unit)
+    {
+        // These services only start other programs, and must keep running.
+        private static readonly string[] Launchers = ["ssh", "cron", "user@", "kubelet", "containerd", "docker", "crio", "rc-local"];
+
+        public string StopCommand => IsOwnService ? $"systemctl disable --now -- {PosixShell.Word(Unit)}" : $"kill {Id}";
+
+        private bool IsOwnService
+            => Unit.EndsWith(".service", StringComparison.Ordinal) && !Launchers.Any(n => Unit.StartsWith(n, StringComparison.Ordinal));
+    }
 }

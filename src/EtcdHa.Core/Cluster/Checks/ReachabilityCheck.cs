@@ -9,6 +9,9 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <param name="IsListening">Whether etcd or a temporary listener listens on the port; null if the host could not be inspected.</param>
 internal sealed record ReachableEndpoint(EtcdMember Member, int Port, bool? IsListening)
 {
+    /// <summary>Null unless the host was inspected and has the member's address.</summary>
+    public HostFirewall? Firewall { get; init; }
+
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Member.Name}:{Port}");
 }
 
@@ -19,6 +22,7 @@ internal static class ReachabilityCheck
     public static string Script(IEnumerable<(EtcdMember Member, int Port)> endpoints) => CheckFunctions.Connect + $$"""
         reach() { printf 'reach|%s:%s|%s\n' "$1" "$3" "$(connect "$2" "$3")"; }
         {{string.Join('\n', endpoints.Select(e => $"reach {ShellArguments(e.Member)} {e.Port} &"))}}
+        printf 'reach-self|%s\n' "$(connect 127.0.0.1 1)"
         wait
         """.ReplaceLineEndings("\n");
 
@@ -47,7 +51,12 @@ internal static class ReachabilityCheck
     public static IEnumerable<CheckResult> Evaluate(RemoteAnswer answer, EtcdMember from, IEnumerable<ReachableEndpoint> endpoints)
     {
         ILookup<string, string[]> answers = answer.Rows("reach", 3).ToLookup(f => f[0]);
-        return endpoints.Select(e => Of(answers[e.Name].FirstOrDefault(), from, e) with { Target = e.Name });
+        // A host that is too slow to connect to itself says nothing about the network.
+        bool isSlow = answer.Rows("reach-self", 2).Any(row => row[0] is "124" or "143");
+        return endpoints.Select(e => Of(answers[e.Name].FirstOrDefault(row => !isSlow || !IsTimeout(row[1], row[2])), from, e) with
+        {
+            Target = e.Name,
+        });
     }
 
     private static CheckResult Of(string[]? answer, EtcdMember from, ReachableEndpoint to)
@@ -61,22 +70,34 @@ internal static class ReachabilityCheck
         bool isRefused = output.Contains("refused", StringComparison.OrdinalIgnoreCase);
         string open = $"Open TCP port {to.Port} on {to.Member.Name} ({to.Member.Address}) for connections from {from.Name} "
             + $"({from.Address}). Check the firewalls on both hosts and any firewall between them.";
+        CheckResult Blocked(string finding) => to.Firewall is { Tool: not null } firewall
+            && firewall.Open(to.Member, [to.Port]) is var (remedy, commands)
+            ? Error(Kind, finding, remedy) with { Commands = commands, Value = to }
+            : Error(Kind, finding, open) with { Value = to };
+
         return code switch
         {
             "0" => Pass(Kind, $"{to.Name} accepts connections"),
             "no-tool" => Inform(Kind, "not tested: the host has no bash, python3 or nc"),
             _ when to.IsListening is null => Inform(Kind, $"{to.Name} did not respond, and its host could not be inspected"),
             _ when IsTimeout(code, output)
-                => Error(Kind, $"{to.Name} did not respond within {CheckFunctions.ConnectSeconds} s: packets are being dropped", open),
+                => Blocked($"{to.Name} did not respond within {CheckFunctions.ConnectSeconds} s: packets are being dropped"),
             _ when isRefused && to.IsListening == false
                 => Inform(Kind, $"not tested: nothing listens on {to.Name}, and EtcdHa started no temporary listener for the test"),
-            _ when isRefused => Error(
-                Kind, $"{to.Name} refused the connection although a process is listening: a firewall rejects the connection", open),
+            _ when isRefused
+                => Blocked($"{to.Name} refused the connection although a process is listening: a firewall rejects the connection"),
+
+            // firewalld answers with an ICMP message that the kernel reports like this.
+            _ when to.Firewall is not null && IsProhibited(output)
+                => Blocked($"{to.Name} cannot be reached ({Reason(output)}) although its host is up: a firewall rejects the connection"),
             _ => Error(
                 Kind, $"{to.Name} cannot be reached: {Reason(output)}",
                 "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'."),
         };
     }
+
+    public static bool IsRefused(RemoteAnswer answer, ReachableEndpoint to)
+        => answer.Rows("reach", 3).Any(row => row[0] == to.Name && row[2].Contains("refused", StringComparison.OrdinalIgnoreCase));
 
     public static string DescribeFailure(string code, string output)
         => IsTimeout(code, output) ? $"no response within {CheckFunctions.ConnectSeconds} s" : Reason(output);
@@ -89,6 +110,9 @@ internal static class ReachabilityCheck
         int colon = output.LastIndexOf(": ", StringComparison.Ordinal);
         return colon < 0 ? output : output[(colon + 2)..];
     }
+
+    private static bool IsProhibited(string output)
+        => output.Contains("No route to host", StringComparison.Ordinal) || output.Contains("Permission denied", StringComparison.Ordinal);
 
     private static bool IsTimeout(string code, string output)
         => code is "124" or "143" || output.Contains("timed out", StringComparison.OrdinalIgnoreCase);

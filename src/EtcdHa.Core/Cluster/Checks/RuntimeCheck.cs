@@ -1,4 +1,6 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Kubelet;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Transport.Shell;
@@ -9,18 +11,35 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks the container runtime that the kubelet will use, and that both use the same cgroup driver.</summary>
 internal sealed class RuntimeCheck : IHostCheck
 {
-    // The flag --cgroup-driver overrides the configuration file, so its value is printed last, and the last value is used.
-    public HostQuery Query(CheckSubject subject) => new HostQuery($$"""
-        for file in {{PosixShell.Join(KubeletOptions.GuideConfigPath, subject.Kubelet.ConfigPath)}}; do
-            if [ -f "$file" ]; then sed -n 's/^cgroupDriver: *"\{0,1\}\([a-z]*\).*/kubelet-driver|\1/p' "$file"; fi
-        done
-        drop_in={{PosixShell.Quote(subject.Kubelet.DropInPath)}}
-        if [ -f "$drop_in" ]; then sed -n 's/.*--cgroup-driver=\([a-z]*\).*/kubelet-driver|\1/p' "$drop_in"; fi
-        """.ReplaceLineEndings("\n")) { Needs = [KubeletFacts.Query] };
+    private const string ContainerdFile = "/etc/containerd/config.toml";
+    private const string RestartContainerd = "systemctl restart containerd";
+
+    // The word is part of the runtime's endpoint.
+    private static readonly (string Word, string Unit)[] Services =
+        [("containerd", "containerd.service"), ("crio", "crio.service"), ("docker", "docker.service")];
+
+    public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
+
+    public HostQuery Query(CheckSubject subject) => new("")
+    {
+        Needs = [KubeletFacts.Query, KubeletInUse.Query],
+        Steps = [.. Services.Select(service => new UnitStep(service.Unit, [], ""))],
+    };
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
         KubeletFacts facts = answer.Of(KubeletFacts.Query);
+        KubeletInUse? kubelet = answer.Of(KubeletInUse.Query);
+        if (StoppedService(kubelet, facts, answer) is { } unit)
+        {
+            CheckResult error = Error(
+                EtcdHostCheckKind.ContainerRuntime,
+                $"the container runtime is not running ({unit} is {answer.State.Units[unit].ActiveState})",
+                $"On {subject.Member}, start the runtime. If it exits again, read 'journalctl -u {unit}':");
+            string[] unmask = answer.State.Units[unit].LoadState == "masked" ? [$"systemctl unmask {unit}"] : [];
+            return [error with { Commands = [.. unmask, $"systemctl enable --now {unit}"] }];
+        }
+
         if (facts.Runtimes.Count == 0)
         {
             return [Error(
@@ -28,12 +47,24 @@ internal sealed class RuntimeCheck : IHostCheck
                 "Install and start containerd or CRI-O, or Docker with cri-dockerd.")];
         }
 
+        // On a node, the topology says nothing about the kubelet.
+        if (subject.Kind != HostKind.Dedicated)
+        {
+            return OfNode(subject, facts, kubelet, answer);
+        }
+
         try
         {
             KubeletSettings settings = KubeletSettingsResolver.Decide(
                 subject.HostName, subject.Kubelet, facts.Version, subject.Topology.KubernetesVersion, facts.Runtimes);
             ObservedRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.Runtime == settings.Runtime);
-            return OfSettings(settings, runtime, answer.Values("kubelet-driver").LastOrDefault());
+            return
+            [
+                .. settings.Warnings.Select(warning => Warn(
+                    EtcdHostCheckKind.ContainerRuntime, warning.TrimEnd('.'),
+                    "Check the host's container runtime, or set kubelet.containerRuntimeEndpoint in the topology.")),
+                .. runtime is null ? [] : OfRuntime(subject, runtime, settings.Release, kubelet, answer),
+            ];
         }
         catch (EtcdHostException e)
         {
@@ -48,45 +79,108 @@ internal sealed class RuntimeCheck : IHostCheck
         }
     }
 
-    private static IEnumerable<CheckResult> OfSettings(KubeletSettings settings, ObservedRuntime? runtime, string? configured)
+    // A service that is started through its socket is inactive until its first use.
+    private static string? StoppedService(KubeletInUse? kubelet, KubeletFacts facts, HostAnswer answer)
+    {
+        (string Word, string Unit)[] installed =
+        [
+            .. Services.Where(service => answer.State.Units[service.Unit].LoadState is "loaded" or "masked"
+                && kubelet?.Endpoint?.Contains(service.Word, StringComparison.Ordinal) != false),
+        ];
+        bool isAnyUp = installed.Any(service => answer.State.Units[service.Unit].ActiveState == "active")
+            || (installed is [("docker", _)] && facts.Runtimes.Count > 0);
+        return isAnyUp ? null : installed.Select(service => service.Unit).FirstOrDefault();
+    }
+
+    private static IEnumerable<CheckResult> OfNode(CheckSubject subject, KubeletFacts facts, KubeletInUse? kubelet, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.ContainerRuntime;
-        const EtcdHostCheckKind Driver = EtcdHostCheckKind.CgroupDriver;
-        foreach (string warning in settings.Warnings)
+        KubeletRelease? release = KubeletRelease.Read(facts.Version ?? "");
+        ObservedRuntime? runtime = kubelet?.Endpoint is { } endpoint
+            ? facts.Runtimes.FirstOrDefault(found => found.IsAt(endpoint))
+            : facts.Runtimes.FirstOrDefault(found => found.Runtime == EtcdContainerRuntime.Docker && release?.Minor < 24)
+                ?? facts.Runtimes[0];
+        return runtime switch
         {
-            yield return Warn(
-                Kind, warning.TrimEnd('.'),
-                "Check the host's container runtime, or set kubelet.containerRuntimeEndpoint in the topology.");
-        }
+            null => [Unknown(Kind, $"a runtime at {TerminalText.Line(kubelet!.Endpoint!)}")],
+            { ServesCri: false } =>
+            [
+                Error(
+                    Kind, "containerd's CRI plugin is disabled or fails to load, so the kubelet cannot start pods",
+                    $"On {subject.Member}, enable the plugin. If the file sets systemd_cgroup, remove that setting too:") with
+                {
+                    Commands = [$"sed -i.bak -E '/^\\s*disabled_plugins/s/\"[a-z0-9.]*cri\",?//' {ContainerdFile}", RestartContainerd],
+                },
+            ],
+            _ => OfRuntime(subject, runtime, release, kubelet, answer),
+        };
+    }
 
-        if (runtime is null)
-        {
-            yield break;
-        }
-
+    private static IEnumerable<CheckResult> OfRuntime(
+        CheckSubject subject, ObservedRuntime runtime, KubeletRelease? release, KubeletInUse? kubelet, HostAnswer answer)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.CgroupDriver;
         string version = runtime.Version is null ? "" : " " + runtime.Version;
-        yield return Pass(Kind, $"{runtime.Runtime}{version} at {runtime.Endpoint}", runtime.Runtime.ToString());
-        bool isReported = runtime.ReportsDriver && settings.Release >= KubeletRelease.WithDriverFromRuntime;
+        yield return Pass(
+            EtcdHostCheckKind.ContainerRuntime, $"{runtime.Runtime}{version} at {runtime.Endpoint}", runtime.Runtime.ToString());
+        bool isReported = runtime.ReportsDriver && release >= KubeletRelease.WithDriverFromRuntime;
+        bool willBeConfigured = kubelet is null && subject.Kind == HostKind.Dedicated
+            && !answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         if (runtime.CgroupDriver is not { } driver)
         {
             yield break;
         }
 
-        if (configured == driver)
+        if (kubelet?.CgroupDriver == driver)
         {
-            yield return Pass(Driver, $"the kubelet and the runtime both use the {driver} cgroup driver", driver);
+            yield return Pass(Kind, $"the kubelet and the runtime both use the {driver} cgroup driver", driver);
         }
-        else if (configured is null || isReported)
+        else if (willBeConfigured || isReported)
         {
-            yield return Pass(Driver, $"the container runtime uses the {driver} cgroup driver, and the kubelet will use the same", driver);
+            yield return Pass(Kind, $"the container runtime uses the {driver} cgroup driver, and the kubelet will use the same", driver);
+        }
+        else if (kubelet is null)
+        {
+            yield return Unknown(Kind, "the kubelet's cgroup driver");
         }
         else
         {
+            string[] commands = Align(runtime, kubelet, answer);
+            string remedy = subject.Kind == HostKind.Dedicated
+                ? $"Install-EtcdKubeletService switches the kubelet to the {driver} cgroup driver. "
+                    + $"Or select the {kubelet.CgroupDriver} driver in {runtime.DriverSetting} and restart the container runtime."
+                : $"On {subject.Member}, give both the same driver. The runtime's is in {runtime.DriverSetting}:";
             CheckResult error = Error(
-                Driver, $"the kubelet is configured for the {configured} cgroup driver, but {runtime.Runtime} uses {driver}",
-                $"Install-EtcdKubeletService switches the kubelet to the {driver} cgroup driver. "
-                    + $"Or select the {configured} driver in {runtime.DriverSetting} and restart the container runtime.");
-            yield return error with { Value = driver, ErrorId = nameof(EtcdError.CgroupDriverMismatch) };
+                Kind, $"the kubelet is configured for the {kubelet.CgroupDriver} cgroup driver, but {runtime.Runtime} uses {driver}",
+                remedy);
+            yield return error with
+            {
+                Value = driver,
+                ErrorId = nameof(EtcdError.CgroupDriverMismatch),
+                Commands = subject.Kind == HostKind.Dedicated ? [] : commands,
+            };
         }
+    }
+
+    // kubeadm writes the kubelet's file again at each upgrade, so the runtime is changed if its configuration allows a simple edit.
+    private static string[] Align(ObservedRuntime runtime, KubeletInUse kubelet, HostAnswer answer)
+    {
+        string value = kubelet.CgroupDriver == "systemd" ? "true" : "false";
+        string edit = $"sed -i.bak -E 's/(SystemdCgroup *= *).*/\\1{value}/' {ContainerdFile}";
+        string[] lines = answer.Values("containerd-config");
+        bool hasSetting = lines.Any(line => line.TrimStart().StartsWith("SystemdCgroup", StringComparison.Ordinal));
+        if (runtime.Runtime == EtcdContainerRuntime.Containerd && hasSetting)
+        {
+            return [edit, RestartContainerd];
+        }
+
+        if (runtime is { Runtime: EtcdContainerRuntime.Containerd, Version: { } found } && found >= new Version(1, 5) && lines.Length == 0)
+        {
+            return [ShellSteps.Shell($"mkdir -p /etc/containerd && containerd config default > {ContainerdFile}"), edit, RestartContainerd];
+        }
+
+        return kubelet.DriverFile is { } file
+            ? [$"sed -i.bak -e '/^cgroupDriver:/d' -e '$a cgroupDriver: {runtime.CgroupDriver}' {PosixShell.Word(file)}"]
+            : [$"sed -i.bak 's/--cgroup-driver=[a-z]*/--cgroup-driver={runtime.CgroupDriver}/' /var/lib/kubelet/kubeadm-flags.env"];
     }
 }

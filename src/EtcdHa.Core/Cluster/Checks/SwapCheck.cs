@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Kubelet;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -8,6 +9,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks that swap is off, because by default the kubelet refuses to start while swap is on (failSwapOn).</summary>
 internal sealed class SwapCheck : IHostCheck
 {
+    public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
+
     public HostQuery Query(CheckSubject subject)
         => new("sed -e 's/[[:space:]].*//' -e 's/^/swap|/' /proc/swaps") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] };
 
@@ -38,7 +41,10 @@ internal sealed class SwapCheck : IHostCheck
         }
         else
         {
-            yield return Error(Kind, $"swap is enabled on {areas}; the kubelet does not start while swap is enabled", Remedy);
+            yield return Error(Kind, $"swap is enabled on {areas}; the kubelet does not start while swap is enabled", Remedy) with
+            {
+                Commands = ["swapoff -a", @"sed -i.bak -E 's/^([^#]\S*\s+\S+\s+swap\s)/#\1/' /etc/fstab"],
+            };
         }
     }
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
@@ -14,6 +15,8 @@ namespace EtcdHa.Core.Cluster.Checks;
 internal sealed class WritablePathCheck : IHostCheck
 {
     private const string Home = "~";
+
+    public bool AppliesTo(HostKind kind) => kind == HostKind.Dedicated;
 
     // "env test" runs the external program, because BusyBox's built-in test always reports that root can write.
     public HostQuery Query(CheckSubject subject) => new(DiskSpace.NearestFunction + CheckFunctions.LastLine + $$"""

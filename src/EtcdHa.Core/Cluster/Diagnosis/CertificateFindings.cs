@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
@@ -150,6 +151,10 @@ internal static class CertificateFindings
         from host in advice.Facts.ControlPlane
         from certificate in host.Certificates
         from problem in certificate.Findings
+
+        // On a node, the finding about the member's host has this certificate too.
+        where problem.State is not (EtcdCertificateState.Expired or EtcdCertificateState.Expiring)
+            || !advice.Facts.OwnHosts.Any(own => own.Node is not null && own.HostName == certificate.HostName)
         select OfApiServer(advice, host.Host, certificate, problem.State, problem.Text);
 
     private static EtcdFinding OfApiServer(
@@ -204,13 +209,21 @@ internal static class CertificateFindings
         => facts.Health.Select(h => h.CertificateNotAfter).Append(facts.CertificateNotAfter).Min();
 
     // During a CA rotation, the CA file holds the old and the new CA. The one that expires last counts.
-    private static IEnumerable<Placed> OnHosts(ClusterFacts facts) =>
-        from host in facts.Hosts
-        where facts.RoleOf(host) is HostRole.Member or HostRole.Unknown
+    private static IEnumerable<Placed> OnHosts(ClusterFacts facts)
+        => facts.Hosts.Where(host => facts.RoleOf(host) is HostRole.Member or HostRole.Unknown)
+            .SelectMany(host => OfEtcd(host).Concat(OfNode(facts, host)));
+
+    private static IEnumerable<Placed> OfEtcd(InspectedHost host) =>
         from file in host.Certificates
         let notAfter = file.Key == KubeadmCertificates.CaName ? file.Value.Documents.Max(d => d?.NotAfter) : file.Value.Document?.NotAfter
         where notAfter is not null
         select new Placed(host.Member, file.Key, notAfter.Value);
+
+    // The kubelet renews its own certificate shortly before it expires.
+    private static IEnumerable<Placed> OfNode(ClusterFacts facts, InspectedHost host) =>
+        from file in host.Node?.Certificates.AsEnumerable() ?? []
+        where !KubeadmNode.CaNames.Contains(file.Key) && (file.Key != KubeadmNode.KubeletName || file.Value.NotAfter < facts.Now)
+        select new Placed(host.Member, file.Key, file.Value.NotAfter);
 
     private sealed record Placed(EtcdMember Member, string Name, DateTimeOffset NotAfter);
 }

@@ -18,9 +18,10 @@ internal static class ClusterDiagnosis
             return [advice.Finding(EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, null, failure)];
         }
 
+        var causes = new CauseFindings(advice);
         if (QuorumFindings.OfInstallation(advice) is { } notInstalled)
         {
-            return [notInstalled, .. MemberFindings.Unreachable(advice), .. NotCheckedFindings.Of(advice)];
+            return [.. causes.Around([notInstalled, .. MemberFindings.Unreachable(advice)]), .. NotCheckedFindings.Of(advice)];
         }
 
         if (facts.IsSplit && !UnfinishedRule.IsRestoring(facts))
@@ -68,13 +69,14 @@ internal static class ClusterDiagnosis
             .. CertificateFindings.Of(advice, EtcdFindingId.CertificateExpiring),
             .. CertificateFindings.OfUnsupported(advice),
             .. CertificateFindings.OfControlPlane(advice),
+            .. NodeFindings.Of(advice),
             .. KubeadmConfigFindings.Of(advice),
             .. BackupFindings.Of(advice),
             .. BackupFindings.OfVerification(advice),
             .. DataFindings.OfCopies(advice),
             .. restore.Length + memberChange.Length > 0 ? [] : DriftFindings.Of(advice),
-            .. NotCheckedFindings.Of(advice).DistinctBy(f => (f.Member, f.Evidence)),
         ];
+        findings = [.. causes.Around(findings), .. NotCheckedFindings.Of(advice).DistinctBy(f => (f.Member, f.Evidence))];
         if (UnfinishedFindings.OfMigration(advice) is { } migration)
         {
             // During a migration, the member list differs from the topology, and the old members are stopped, on purpose.

@@ -120,11 +120,25 @@ internal static class DataFindings
             {
                 Description = "Compact old revisions, defragment the database, and clear the alarm. The current values are kept.",
             };
+            if (facts.Topology.Members.Count == 1)
+            {
+                // The cluster rejects writes anyway, so the pause of its only member is no further outage.
+                recover = recover.With("AllowQuorumLoss", true);
+            }
+
+            Proposal recoverAll = recover.With("KeepRevision", "1") with
+            {
+                Description = "Delete unneeded objects one by one, because deleting a namespace needs a write. Then discard all history.",
+            };
             Proposal recoverLater = recover.After("Resolve the other problems first, so that all members are healthy and reachable.");
             bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);
             Proposal[] proposals = alarm switch
             {
-                "NOSPACE" => [.. advice.FirstAllowed(recover, recoverLater), raiseQuotaNext, listUsage],
+                "NOSPACE" =>
+                [
+                    .. advice.FirstAllowed(recover, recoverLater),
+                    recoverAll.If(EtcdActionCondition.ProblemPersists, "the database stays too large"), raiseQuotaNext, listUsage,
+                ],
                 "CORRUPT" when isConsistent => [clear],
                 _ => [],
             };

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -192,6 +193,11 @@ internal static class MemberFindings
             return advice.Commands.InstallManifest(host.Member);
         }
 
+        if (CauseFindings.IsCrashLooping(advice.Facts, host))
+        {
+            return Proposals.ReadLog(host.Member);
+        }
+
         return host.Etcd.IsKubeletRunning ? advice.Commands.Start(host.Member) : Proposals.StartKubelet(host.Member);
     }
 
@@ -315,6 +321,27 @@ internal static class MemberFindings
                 MemberNotInTopology, Warning, entry.Name, $"the cluster has this member at {urls}, but the topology does not",
                 advice.Commands.Refresh(), remove.If(MemberIsUnwanted, "the member is not needed"))
             : advice.Finding(
-                MemberNotInTopology, Warning, entry.Name, $"the member was added at {urls}, has never started, and is not in the topology",
-                remove);
+                MemberNotInTopology, Warning, entry.Name,
+                $"the member was added at {urls}, has never started, and is not in the topology{WhyNotStarted(advice.Facts, entry)}",
+                AfterFailedJoin(advice, remove));
+
+    // The search for causes knows such a member by its address.
+    private static string WhyNotStarted(ClusterFacts facts, EtcdQuorumMember entry)
+    {
+        string address = entry.PeerUrls is [var url, ..] ? MemberUrl.Parse(url)?.Host ?? "" : "";
+        if (facts.Causes.Failures.TryGetValue(address, out string? failure))
+        {
+            return $". Its host could not be inspected: {failure}";
+        }
+
+        bool isExplained = facts.Causes.Causes.Any(cause => cause.Stops.Contains(address));
+        return facts.Causes.Examinations.FirstOrDefault(one => one.Member.Address == address) is { } examined && !isExplained
+            ? $". {(examined.LastErrors.Length > 0 ? $"etcd's last error there: {examined.LastErrors}" : "etcd has logged nothing there")}"
+                + $". Ruled out: {string.Join(", ", examined.RuledOut)}"
+            : "";
+    }
+
+    private static Proposal AfterFailedJoin(Advice advice, Proposal remove) => HostKind.Of(advice.Facts.Topology) == HostKind.KubernetesNode
+        ? remove.Noting("Afterwards, run 'kubeadm reset' on that node, and join it again.")
+        : remove;
 }

@@ -143,6 +143,14 @@ internal sealed class Proposals(ClusterFacts facts)
             : start;
     }
 
+    public static Proposal ReadLog(params IReadOnlyList<EtcdMember> members)
+        => new($"The kubelet keeps restarting etcd on {Names(members)}. Read why etcd exits.", "Get-EtcdLog")
+        {
+            Members = members,
+            Arguments = [("Member", members.Select(member => member.Name).ToArray())],
+            Helps = members.Count > 0,
+        };
+
     public Proposal Stop(EtcdMember member) => OnMembers($"Stop etcd on {member}.", "Stop-EtcdMember", new StopRequest([member]))
         .When(facts.HostOf(member) is { Etcd.Manifest: not null });
 

@@ -194,9 +194,11 @@ internal static class QuorumFindings
             => [.. intact.Where(h => h.Etcd.Own.Count == 0 && filter(h)).Select(h => h.Member)];
 
         bool NeedsManifest(InspectedHost host) => !host.IsInstalled || MemberFindings.CanResetManifest(advice, host);
+        bool IsCrashLooping(InspectedHost host) => CauseFindings.IsCrashLooping(advice.Facts, host);
 
         yield return Proposals.StartKubelet(Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: false }));
-        yield return advice.Commands.Start(Down(h => h.Etcd.IsKubeletRunning && !NeedsManifest(h)));
+        yield return advice.Commands.Start(Down(h => h.Etcd.IsKubeletRunning && !NeedsManifest(h) && !IsCrashLooping(h)));
+        yield return Proposals.ReadLog(Down(h => !NeedsManifest(h) && IsCrashLooping(h)));
         yield return advice.Commands.InstallManifest(Down(NeedsManifest));
     }
 

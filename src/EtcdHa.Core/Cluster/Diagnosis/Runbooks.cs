@@ -24,6 +24,7 @@ internal static class Runbooks
         CertificateExpiring or CertificateExpired or CertificateInvalid => "RenewExpiredCertificates",
         BackupMissing or BackupUnverified or BackupOfCopy => "Backup",
         BackupNotCopied => "OffsiteBackup",
+        >= KubeletDown and <= ApiServerNotReady => "Troubleshooting",
         _ => "CheckHealth",
     };
 }

@@ -1,7 +1,11 @@
 using System.Globalization;
+using System.Text.Json;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Managers.ShellSteps;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
 
@@ -12,7 +16,13 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
 {
     private const string Kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 
-    private static readonly string[] Certificates = ["etcd-server", "etcd-peer", "etcd-healthcheck-client", "apiserver-etcd-client"];
+    private const string CertificateConfig = KubeadmNode.Folder + "/kubeadm-certificates.yaml";
+
+    /// <summary>The components keep no state, and the kubelet starts them again. The kernel shortens process names.</summary>
+    public static string[] RestartControlPlane { get; } =
+        [Shell("pkill -KILL -x \"kube-(apiserver|controller|scheduler)\" || :"), "systemctl restart kubelet"];
+
+    private static string AwaitApiServer => $"timeout 300 {Shell($"until {Kubectl} get --raw /readyz; do sleep 2; done")}";
 
     /// <summary>How to add a control plane node, and with it a member.</summary>
     public static string Join { get; } = Step(
@@ -43,12 +53,8 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             ForgetNodes(request.Targets)),
         { Operation: ClusterOperation.Restore } => "A stacked member cannot move to another host. Restore without -Address, name the "
             + "lost nodes in -LostMember, and join new nodes afterwards. To restore on new hosts instead, give every member an address.",
-        { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles } => Steps(
-            Step(
-                $"On {Names(request.Targets)}, renew the certificates. etcd and the API server use them for each new connection:",
-                Certificates.Select(name => $"kubeadm certs renew {name}")),
-            "kubeadm's other certificates usually expire on the same day; 'kubeadm certs check-expiration' lists them. To renew them too, "
-                + "run 'kubeadm certs renew all', and restart the API server, the controller manager and the scheduler."),
+        { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles }
+            => Renew(request.Targets),
         { Operation: ClusterOperation.RotateCa } => "kubeadm cannot rotate a CA. Follow \"Manual Rotation of CA Certificates\" in the "
             + "Kubernetes documentation, or migrate the cluster to hosts that EtcdHa manages.",
         { Operation: ClusterOperation.Upgrade } => Steps(
@@ -90,31 +96,93 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             $"kubeadm init phase etcd local{config}");
     }
 
-    // A single member needs no peers, so it starts although etcd's member list still has the old peer URL.
-    private string ChangeOnlyAddress(EtcdMember member, string address)
+    /// <summary>Returns how to replace a peer certificate. A renewal would keep its wrong SANs.</summary>
+    public string ReissuePeer(EtcdMember member) => Step(
+        $"On {member}, issue a new peer certificate. etcd/ca.crt and etcd/ca.key must be the same as on the other nodes:",
+        WriteConfig(member, member.Address),
+        Shell($"cd {Word(facts.Topology.CertificatesDirectory)}/etcd && mv peer.crt peer.crt.old && mv peer.key peer.key.old"),
+        $"kubeadm init phase certs etcd-peer --config {CertificateConfig}");
+
+    private string Renew(IReadOnlyList<EtcdMember> members) => Steps(
+    [
+        Step(
+            $"On {Names(members)}, renew all of kubeadm's certificates, and restart the control plane:",
+            ["kubeadm certs renew all", .. RestartControlPlane]),
+        .. from member in members
+           let node = facts.HostOf(member)?.Node
+           where node?.HasExpired(KubeadmNode.KubeletName, facts.Now) == true
+           let endpoint = Uri.TryCreate(node!.KubeletServer, UriKind.Absolute, out Uri? url) ? Word(url.Authority) : "<API server>"
+           select Step(
+               $"On {member}, the kubelet's own certificate has expired too, and kubeadm does not renew it:",
+               Shell($"mv {KubeadmNode.Folder}/kubelet.conf {KubeadmNode.Folder}/kubelet.conf.expired; "
+                   + $"rm -f {KubeadmNode.KubeletPki}/kubelet-client-current.pem"),
+               $"kubeadm init phase kubeconfig kubelet --node-name {Word(member.Name)} --control-plane-endpoint {endpoint} "
+                   + $"--kubernetes-version {Word(facts.Topology.KubernetesVersion)}",
+               "systemctl restart kubelet"),
+        $"Then copy {KubeadmNode.Folder}/admin.conf to ~/.kube/config wherever you use it.",
+    ]);
+
+    /// <summary>Returns how to move the only node to another address. It starts although the member list has the old peer URL.</summary>
+    /// <param name="address">The member's own address stands for one that the operator must supply.</param>
+    public string ChangeOnlyAddress(EtcdMember member, string address)
     {
         EtcdTopology topology = facts.Topology;
         string target = address == member.Address ? "<new address>" : address;
-        string pki = Word(UnixPath.Join(topology.CertificatesDirectory, "etcd"));
         EtcdMember moved = member.At(target);
+        string replace = $"\"s/\\b{member.Address}\\b/{target}/g\"";
+        string[] certificates = ["etcd/server", "etcd/peer", KubeadmNode.ApiServerName];
+        string files = $"{KubeadmNode.Folder}/*.conf {EtcdTopology.DefaultManifestDirectory}/*.yaml /var/lib/kubelet/kubeadm-flags.env "
+            + "/etc/default/kubelet /etc/sysconfig/kubelet";
 
         // The host has no etcdctl, and root must not run the container's. etcd's JSON API takes the ID as a decimal number.
         string id = facts.HostOf(member)?.Etcd.DataIds?.MemberId.ToString(CultureInfo.InvariantCulture) ?? "<decimal member ID>";
         string url = $"{moved.ListenClientUrl(topology)}/{(IsEtcdBefore(topology, new(3, 4)) ? "v3beta" : "v3")}/cluster/member/update";
         string update = $$"""{"ID":"{{id}}","peerURLs":["{{moved.PeerUrl(topology)}}"]}""";
+        string curl = $"curl -gfsS --noproxy '*' --retry 60 --retry-delay 2 --retry-connrefused {TlsOptions(topology, member)}";
         return Steps(
             Step(
-                $"On {member}, put the new address in etcd's certificates and manifest. kubeadm needs the CA key, and uses the address "
-                    + "of the default route:",
-                Shell($"cd {pki} && for file in server.crt server.key peer.crt peer.key; do mv -n $file $file.old; done"),
-                $"kubeadm init phase certs etcd-server --cert-dir {Word(topology.CertificatesDirectory)}",
-                $"kubeadm init phase certs etcd-peer --cert-dir {Word(topology.CertificatesDirectory)}",
-                Shell($"sed \"s/\\b{member.Address}\\b/{target}/g\" {MemberSteps.ManifestPath} > /etc/kubernetes/etcd.new"),
-                $"mv /etc/kubernetes/etcd.new {MemberSteps.ManifestPath}", "systemctl restart kubelet"),
+                $"On {member}, save a copy of the configuration, and put the new address in the certificates and all other files:",
+                [
+                    "systemctl stop kubelet",
+                    Shell($"cp -a {KubeadmNode.Folder} {KubeadmNode.Folder}.$(date +%s)"),
+                    WriteConfig(member, target),
+                    Shell($"cd {Word(topology.CertificatesDirectory)} && rm -f "
+                        + string.Join(' ', certificates.Select(name => $"{name}.crt {name}.key"))),
+                    .. certificates.Select(name => $"kubeadm init phase certs {name.Replace('/', '-')} --config {CertificateConfig}"),
+                    Shell($"for file in {files}; do [ ! -f $file ] || sed -i {replace} $file; done"),
+                    .. RestartControlPlane,
+                ]),
             Step(
-                "When etcd runs, update its member list:",
-                $"curl -gfsS --noproxy '*' {TlsOptions(topology, member)} -d {Word(update)} {Word(url)}"),
-            "The API server's manifest and certificate, and the kubeconfig files, need the new address too. "
-                + "Then import the cluster again.");
+                $"Then, on {member}, update etcd's member list and the ConfigMaps. These commands wait for etcd and the API server:",
+                $"{curl} -d {Word(update)} {Word(url)}",
+                AwaitApiServer,
+                Shell("for map in kube-system/kubeadm-config kube-system/kube-proxy kube-public/cluster-info; do "
+                    + $"text=$({Kubectl} -n ${{map%/*}} get configmap ${{map#*/}} -o yaml) || continue; "
+                    + $"printf \"%s\\n\" \"$text\" | sed {replace} | {Kubectl} replace -f -; done"),
+                $"{Kubectl} -n kube-system delete pod -l k8s-app=kube-proxy"),
+            $"Replace {member.Address} with {target} in ~/.kube/config, and in {KubeadmNode.Folder}/kubelet.conf on each worker node. "
+                + "Then refresh the topology with Import-EtcdCluster -Refresh.");
+    }
+
+    private string WriteConfig(EtcdMember member, string address)
+        => $"{Shell($"printf \"%s\\n\" \"$@\" > {CertificateConfig}")} sh {PosixShell.Join(KubeadmConfig(member, address))}";
+
+    // Without a configuration, kubeadm would drop the SANs, and take the address of the default route.
+    private string[] KubeadmConfig(EtcdMember member, string address)
+    {
+        EtcdTopology topology = facts.Topology;
+        string api = $"kubeadm.k8s.io/{KubeadmApiVersions.Of(topology)}";
+        IEnumerable<string> apiServer = facts.HostOf(member)?.Node?.Certificates.GetValueOrDefault(KubeadmNode.ApiServerName)?
+            .Extensions.AlternativeNames.Where(san => san.Kind is AlternativeName.Dns or AlternativeName.IP).Select(san => san.Value) ?? [];
+        string Sans(IEnumerable<string> names) => JsonSerializer.Serialize(names.Except([member.Address]).Take(100));
+        return
+        [
+            $"apiVersion: {api}", "kind: InitConfiguration", $"localAPIEndpoint: {{advertiseAddress: \"{address}\"}}",
+            $"nodeRegistration: {{name: \"{member.Name}\", criSocket: \"unix:///unused\"}}", "---",
+            $"apiVersion: {api}", "kind: ClusterConfiguration", $"kubernetesVersion: {topology.KubernetesVersion}",
+            $"certificatesDir: {JsonSerializer.Serialize(topology.CertificatesDirectory)}", $"apiServer: {{certSANs: {Sans(apiServer)}}}",
+            $"etcd: {{local: {{serverCertSANs: {Sans(member.ServerCertSans.Union(topology.ServerCertSans))}, "
+                + $"peerCertSANs: {Sans(member.PeerCertSans.Union(topology.PeerCertSans))}}}}}",
+        ];
     }
 }

@@ -167,7 +167,10 @@ internal sealed class MemberRecovery(
                 .. now.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)
                     && (m.Member?.Name == member.Name || healthyBefore.Contains(m.Name))),
             ];
-            string raised = isOldManifest ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
+
+            // A member that did not report its status before may already have had the alarm.
+            bool wereAlarmsKnown = before.Quorum.Members.Any(m => m.Health is { Version: not null, StatusError.Length: 0 });
+            string raised = isOldManifest || !wereAlarmsKnown ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
             if (raised.Length > 0)
             {
                 string why = $"etcd raised the alarm {raised}, which stays active until it is cleared";

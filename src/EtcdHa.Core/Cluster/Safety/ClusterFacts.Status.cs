@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
@@ -35,6 +36,8 @@ internal sealed partial record ClusterFacts
 
     /// <summary>The connection of each pair of healthy followers whose hosts were inspected.</summary>
     public IReadOnlyList<PeerLink> Links { get; init; } = [];
+
+    public FoundCauses Causes { get; init; } = FoundCauses.None;
 
     /// <summary>The members whose running etcd reports the flag --force-new-cluster.</summary>
     public IReadOnlyList<EtcdMember> ForcingNewCluster { get; init; } = [];

@@ -43,13 +43,16 @@ internal enum FactParts
     /// <summary>The operating system, image digest and file checks of each host, and the changes that an installation would make.</summary>
     Drift = 1 << 12,
 
+    /// <summary>The host checks and the connection tests for each member that is not healthy.</summary>
+    Causes = 1 << 13,
+
     /// <summary>Everything that a recovery depends on.</summary>
     Diagnosis = Hosts | Quorum | Comparison | UidKeys | DiskSpace | Faults | Peers,
 
-    Status = Diagnosis | BackupSchedule | ControlPlane,
+    Status = Diagnosis | Causes | BackupSchedule | ControlPlane,
 
     Detailed = Status | Kubelet | Drift,
 
     /// <summary>The parts that need an SSH login.</summary>
-    OverSsh = Hosts | DiskSpace | Faults | BackupSchedule | ControlPlane | Files | Kubelet | Restore | Drift,
+    OverSsh = Hosts | DiskSpace | Faults | BackupSchedule | ControlPlane | Files | Kubelet | Restore | Drift | Causes,
 }

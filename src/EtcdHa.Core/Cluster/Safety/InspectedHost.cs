@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
@@ -115,6 +116,12 @@ internal sealed partial record InspectedHost(
     /// </summary>
     public bool IsAwaitingFirstQuorum { get; init; }
 
+    /// <summary>The files besides etcd.yaml that define the etcd pod.</summary>
+    public IReadOnlyList<string> OtherEtcdManifests { get; init; } = [];
+
+    /// <summary>Read only for a stacked member.</summary>
+    public KubeadmNode? Node { get; init; }
+
     /// <summary>The command that holds the host's lock; null if the host is not locked.</summary>
     public EtcdRunJournal? LockHolder { get; init; }
 
@@ -172,17 +179,20 @@ internal sealed partial record InspectedHost(
         HostQuery<bool> isStacked = topology.ManagedBy == EtcdManager.Kubeadm
             ? StoppedControlPlane.IsStackedQuery(member)
             : new("", _ => true);
+        HostKind kind = HostKind.Of(topology);
+        HostQuery<ManifestFolder?> folder = If(FactParts.Causes, ManifestFolder.Query, kind.HasStaticPod);
+        HostQuery<KubeadmNode?> node = If(FactParts.Faults, KubeadmNode.Query(topology), kind == HostKind.KubernetesNode);
         return new("", Read)
         {
             Needs =
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
-                free, holder, timer, kubelet, files, restoreBytes, damage, StoppedControlPlane.Query, unit, isStacked,
+                free, holder, timer, kubelet, files, restoreBytes, damage, StoppedControlPlane.Query, unit, isStacked, folder, node,
             ],
         };
 
-        HostQuery<T?> If<T>(FactParts part, HostQuery<T> query)
-            => parts.HasFlag(part) ? new("", answer => answer.Of(query)) { Needs = [query] } : new("", _ => default);
+        HostQuery<T?> If<T>(FactParts part, HostQuery<T> query, bool applies = true)
+            => applies && parts.HasFlag(part) ? new("", answer => answer.Of(query)) { Needs = [query] } : new("", _ => default);
 
         // An unfinished restore or repair has moved the manifest and the data away itself.
         bool HasLeft(HostAnswer answer) => !answer.Of(isStacked) && answer.Of(etcd) is { MayRun: false, Stopped: null, DataIds: null }
@@ -203,6 +213,8 @@ internal sealed partial record InspectedHost(
                 RestoreBytes = answer.Of(restoreBytes),
                 LogsDamage = answer.Of(damage),
                 Unit = answer.Of(unit),
+                OtherEtcdManifests = answer.Of(folder)?.OtherEtcds ?? [],
+                Node = answer.Of(node),
                 HasLeftControlPlane = HasLeft(answer),
                 IsControlPlaneStopped = answer.Of(StoppedControlPlane.Query),
                 Records = answer.Of(ClusterRecord.Query),

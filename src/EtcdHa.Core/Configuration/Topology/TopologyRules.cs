@@ -48,7 +48,13 @@ internal static partial class TopologyRules
         CheckCaKeyHost(canonical);
         KubeletFields.Check(canonical.Kubelet);
         CheckToken(canonical, warnings);
-        WarnAboutSize(canonical.Members.Count, warnings);
+
+        // The size of a cluster that another tool manages is not the topology's to choose.
+        if (canonical.ManagedBy == EtcdManager.EtcdHa)
+        {
+            WarnAboutSize(canonical.Members.Count, warnings);
+        }
+
         if (canonical.Members.All(MemberRules.IsLocal))
         {
             warnings.Add(
@@ -111,7 +117,7 @@ internal static partial class TopologyRules
     {
         if (topology.InitialClusterToken is null)
         {
-            if (!topology.IsTokenGenerated)
+            if (!topology.IsTokenGenerated && topology.ManagedBy == EtcdManager.EtcdHa)
             {
                 warnings.Add(
                     "The topology has no initial-cluster-token. A cluster that is rebuilt on the same addresses gets the same member and "

@@ -92,6 +92,19 @@ internal sealed class KeyHistory
         return keys;
     }
 
+    /// <summary>Returns the current value of a key; null if the key does not exist.</summary>
+    /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
+    public byte[]? ValueOf(byte[] key)
+    {
+        byte[]? value = null;
+        Read((number, revision, record) =>
+        {
+            var entry = new EtcdEntry(revision, record);
+            value = !_outdated[number] && entry.Key.SequenceEqual(key) ? entry.Value.ToArray() : value;
+        });
+        return value;
+    }
+
     /// <summary>Visits each key that exists at the revision.</summary>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public void ReadCurrent(KeyVisitor visit) => Read((number, revision, record) =>

@@ -30,8 +30,10 @@ internal sealed class ApiServerManifest
     public string? this[string name] => _flags.LastOrDefault(f => f.Name == name)?.Value;
 
     /// <summary>The path of the EncryptionConfiguration on the host; null if the API server encrypts nothing.</summary>
-    public string? EncryptionConfigPath => this["encryption-provider-config"] is { Length: > 0 } path
-        ? ObservedPod.Read(_text)?.Volumes.HostPath(path) ?? path : null;
+    public string? EncryptionConfigPath => HostPathOf("encryption-provider-config");
+
+    /// <summary>The path of the Kubernetes CA certificate on the host; null if the API server accepts no client certificates.</summary>
+    public string? ClientCaPath => HostPathOf("client-ca-file");
 
     /// <returns>Null if no container in the manifest has <c>--etcd-servers</c>.</returns>
     public static ApiServerManifest? Read(string text)
@@ -138,4 +140,7 @@ internal sealed class ApiServerManifest
 
     /// <param name="Words">One argument for <c>--name=value</c>, two for <c>--name value</c>.</param>
     private sealed record Flag(string Name, string Value, IReadOnlyList<YamlScalar> Words);
+
+    private string? HostPathOf(string flag)
+        => this[flag] is { Length: > 0 } path ? ObservedPod.Read(_text)?.Volumes.HostPath(path) ?? path : null;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
@@ -22,6 +23,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly RenewalInspector _inspector = new(context);
     private readonly ConcurrentDictionary<string, EtcdMember> _placed = new(StringComparer.Ordinal);
+
+    // The members whose hosts may have some of the new files.
+    private readonly ConcurrentDictionary<string, EtcdMember> _touched = new(StringComparer.Ordinal);
 
     // One member without keys is enough, because an interrupted renewal may have left the other members' keys in the staging folder.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
@@ -91,6 +95,46 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     /// <exception cref="EtcdTimeoutException"><c>RenewalVerificationFailed</c>.</exception>
     public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
+        // Certificates that no host has accepted must not replace those with which the status and the backups work.
+        Dictionary<string, byte[]?> staged = (renewal.Source == RenewalSource.Ca ? renewal.Names : [])
+            .SelectMany(name => (string[])[_folder.KeyPath(renewal.Member, name), _folder.CertificatePath(renewal.Member, name)])
+            .ToDictionary(path => path, path => _folder.Files.Read(path));
+        try
+        {
+            return await IssueAndPlaceAsync(renewal, cancellationToken);
+        }
+        catch (Exception) when (!_touched.ContainsKey(renewal.Member.Name))
+        {
+            foreach ((string path, byte[]? content) in staged)
+            {
+                Restore(path, content);
+            }
+
+            throw;
+        }
+        finally
+        {
+            foreach (byte[]? content in staged.Values)
+            {
+                CryptographicOperations.ZeroMemory(content);
+            }
+        }
+
+        void Restore(string path, byte[]? content)
+        {
+            if (content is null)
+            {
+                _folder.Files.Delete(path);
+            }
+            else
+            {
+                _folder.Files.Write(path, content, secret: StagedFile.IsKeyPath(path), replace: true);
+            }
+        }
+    }
+
+    private async Task<IReadOnlyList<EtcdCertificateRenewal>> IssueAndPlaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
+    {
         EtcdMember member = renewal.Member;
         await IssueAsync(renewal, cancellationToken);
         Dictionary<string, CertificateDocument> issued = renewal.Names.ToDictionary(name => name, name => _inspector.Staged(member, name)!);
@@ -111,6 +155,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
 
         context.Log.Verbose($"{member}: copying the new certificates");
+        _touched[member.Name] = member;
         try
         {
             await PlaceAsync(session, renewal, cancellationToken);
@@ -214,9 +259,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private async Task PutBackAsync(EtcdMember member, PreviousCertificates previous, CancellationToken cancellationToken)
     {
         await previous.RestoreAsync(cancellationToken);
-
-        // The staging folder now has the only copy of the new keys.
         _placed.TryRemove(member.Name, out _);
+        _touched.TryRemove(member.Name, out _);
     }
 
     // Runs after a stop request too, so it has its own time limit.

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
@@ -89,6 +90,11 @@ internal sealed class RenewalInspector(ClusterContext context)
             RequireSourceAddressesInSans(member, seen.Sources);
         }
 
+        if (source == RenewalSource.Ca && desired.Length > 0)
+        {
+            await RequireSameTimeAsync(session, member, cancellationToken);
+        }
+
         WarnAboutDroppedSans(member, files, desired);
 
         // A certificate from before a rename or a move is not a model for the new one.
@@ -105,6 +111,21 @@ internal sealed class RenewalInspector(ClusterContext context)
         }
 
         return new MemberRenewal(member, desired, files, seen.IsEtcdRunning) { Source = source, Models = models };
+    }
+
+    // A new certificate is valid from five minutes before the workstation's time.
+    private async Task RequireSameTimeAsync(HostSession session, EtcdMember member, CancellationToken cancellationToken)
+    {
+        DateTimeOffset sent = context.Clock.GetUtcNow();
+        HostAnswer answer = await session.QueryAsync([new HostQuery(ClockSample.Script("first"))], cancellationToken);
+        if (ClockSample.Of(sent, context.Clock.GetUtcNow(), answer.Values("clock")) is { } sample
+            && -sample.Offset - sample.Uncertainty > TimeSpan.FromMinutes(4))
+        {
+            throw new EtcdHostException(EtcdError.WorkstationClockAhead, session.HostName, Math.Round(-sample.Offset.TotalMinutes))
+            {
+                Subject = member,
+            };
+        }
     }
 
     private bool IsOfMember(EtcdMember member, string name, CertificateDocument certificate) => !Serving.Contains(name)

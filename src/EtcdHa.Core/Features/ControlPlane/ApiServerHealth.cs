@@ -15,8 +15,10 @@ internal static class ApiServerHealth
     /// </summary>
     /// <param name="connect">Connects to the API server's host. The request starts there, so the certificate is not validated.</param>
     /// <param name="unauthorized">Called on HTTP 401, which leaves the readiness unknown.</param>
+    /// <param name="failed">Called if there was no answer.</param>
     public static async Task<string?> ProblemAsync(
-        Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken, Action? unauthorized = null)
+        Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken, Action? unauthorized = null,
+        Action<Exception>? failed = null)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(TimeSpan.FromSeconds(10));
@@ -39,9 +41,9 @@ internal static class ApiServerHealth
                 // The body has one line for each check, such as "[-]informer-sync failed: reason withheld".
                 char[] body = new char[MaxBodyLength];
                 int length = await reader.ReadBlockAsync(body, limit.Token);
-                string[] failed =
+                string[] checks =
                     [.. new string(body, 0, length).Split('\n').Where(line => line.StartsWith("[-]", StringComparison.Ordinal))];
-                answer += failed.Length == 0 ? "" : $" ({RemoteText.LastDistinct(failed, MaxFailedChecks)})";
+                answer += checks.Length == 0 ? "" : $" ({RemoteText.LastDistinct(checks, MaxFailedChecks)})";
             }
 
             return status is "200" or "401" ? null : $"/readyz returned {answer ?? "nothing"}";
@@ -49,6 +51,7 @@ internal static class ApiServerHealth
         catch (Exception e) when (e is EtcdSshException or EtcdConnectionException or IOException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            failed?.Invoke(e);
             return $"{url.GetLeftPart(UriPartial.Authority)} does not answer: {e.Message}";
         }
     }

@@ -213,7 +213,7 @@ internal sealed class ApiServerHost(
         $"{HostName}: the API server is running, but its readiness could not be checked, because it rejects anonymous requests. "
             + "To check its readiness, run 'kubectl get --raw /readyz' against this API server.");
 
-    private static Uri UrlOf(ApiServerManifest? manifest)
+    public static Uri UrlOf(ApiServerManifest? manifest)
     {
         string address = manifest?["bind-address"] is { } bound and not ("0.0.0.0" or "::") ? bound : "127.0.0.1";
         int port = int.TryParse(manifest?["secure-port"], CultureInfo.InvariantCulture, out int given) ? given : 6443;

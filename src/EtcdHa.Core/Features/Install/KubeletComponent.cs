@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
@@ -23,6 +24,12 @@ internal sealed class KubeletComponent : HostComponent
     {
         KubeletDecision kubelet = facts.Answer.Of(KubeletInstaller.Query(facts.Target, facts.Target.Kubelet));
         notes.Warnings.AddRange(kubelet.Settings.Warnings.Select(w => $"{facts.Target.HostName}: {w}"));
+        if (KubeletCheck.OfVersion(kubelet.Version ?? "", facts.Target.Topology.KubernetesVersion) is
+            { Severity: EtcdCheckSeverity.Warning, Value: not null } other)
+        {
+            notes.Warnings.Add($"{facts.Target.HostName}: the kubelet's version is {other.Finding}. {other.Remedy}");
+        }
+
         notes.Host = notes.Host with
         {
             KubeletVersion = kubelet.Version,

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -123,7 +124,7 @@ internal static class StaticPodInstaller
                 + "The step of the kubeadm guide that starts it is Install-EtcdKubeletService.";
         }
 
-        if (answer.Of(ManifestFolder.Query) is { Others: { Count: > 0 } others })
+        if (answer.Of(ManifestFolder.Query)?.Others.Except(HostKind.Of(target.Topology).OwnManifests).ToArray() is [_, ..] others)
         {
             yield return $"{target.HostName}: the kubelet runs every file in the manifest folder, including {string.Join(", ", others)}.";
         }

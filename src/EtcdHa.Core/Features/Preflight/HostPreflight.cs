@@ -1,11 +1,12 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Releases;
 
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that the hosts can run etcd, before anything is installed. Most checks in this folder are an IHostCheck. Each host runs three
+/// Checks that the hosts can run etcd, before anything is installed. The checks are in Cluster/Checks. Each host runs three
 /// scripts. The first inspects the host and starts a temporary listener on those of etcd's ports that are free. The second tests the
 /// connections to the other hosts, the images and the disk. The third stops the listener.
 /// </summary>
@@ -55,7 +56,10 @@ internal static class HostPreflight
         {
             (HostPreflightRun host, CheckResult? image) = p;
             IEnumerable<ReachableEndpoint> endpoints = Ports(host, runs)
-                .Select(other => new ReachableEndpoint(other.Host.Subject.Member, other.Port, other.Host.IsListening(other.Port)));
+                .Select(other => new ReachableEndpoint(other.Host.Subject.Member, other.Port, other.Host.IsListening(other.Port))
+                {
+                    Firewall = other.Host.Firewall,
+                });
             CheckResult?[] results = [.. host.Evaluate(endpoints), .. clocks.GetValueOrDefault(host, []), image];
             return results.OfType<CheckResult>().OrderByDescending(r => r.Severity).ThenBy(r => r.Check).Select(r => Row(host.Subject, r));
         });
@@ -71,7 +75,7 @@ internal static class HostPreflight
         Target = result.Target,
         Severity = result.Severity,
         Finding = result.Finding,
-        Remedy = result.Remedy,
+        Remedy = ShellSteps.Step(result.Remedy, result.Commands),
         Value = result.Value,
         IsFixedByInstall = result.IsFixedByInstall,
         ErrorId = result.ErrorId,

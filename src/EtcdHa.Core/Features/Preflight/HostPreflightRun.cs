@@ -15,11 +15,11 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
     // Short, because the prompt must return within 2 s of Ctrl+C.
     private static readonly TimeSpan CancelledStopTimeout = TimeSpan.FromSeconds(0.3);
 
-    private static readonly IHostCheck[] Checks =
+    private static readonly IHostCheck[] AllChecks =
     [
         new ShellCheck(), new SystemdCheck(), new AddressCheck(), new SwapCheck(), new NodeCheck(), new InotifyCheck(), new KubeletCheck(),
         new KubeadmCheck(), new RuntimeCheck(), new PortCheck(), new DiskSpaceCheck(), new WritablePathCheck(), new SecurityModuleCheck(),
-        new DataDirectoryCheck(), new CertificatesCheck(), new ManifestCheck(),
+        new DataDirectoryCheck(), new DataAccessCheck(), new CertificatesCheck(), new ManifestCheck(),
     ];
 
     // Two queries can run at the same time.
@@ -28,6 +28,11 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
     private RemoteAnswer _stopped = new(host.HostName, "");
 
     public CheckSubject Subject => subject;
+
+    /// <summary>Null unless the host was inspected and has the member's address.</summary>
+    public HostFirewall? Firewall => Inspection is null ? null : HostFirewall.Of(subject.Member, Inspection);
+
+    private IEnumerable<IHostCheck> Checks => AllChecks.Where(check => check.AppliesTo(subject.Kind));
 
     public HostAnswer? Inspection { get; private set; }
     public ClockSample? Clock { get; private set; }
@@ -45,6 +50,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
         [
             new(ClockSample.Script("first")),
             .. Checks.Select(c => c.Query(subject)),
+            HostFirewall.Query,
             new(TemporaryListener.Script(subject, marker)),
             new(ClockSample.Script("last")),
         ];
@@ -122,7 +128,8 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
         return hasRunningProcess || hadTemporaryListener;
     }
 
-    public CheckResult? Image() => Inspection is null ? null : ImageCheck.Evaluate(subject, Inspection, _probe);
+    public CheckResult? Image()
+        => Inspection is null || !subject.Kind.HasStaticPod ? null : ImageCheck.Evaluate(subject, Inspection, _probe);
 
     public IEnumerable<CheckResult> Evaluate(IEnumerable<ReachableEndpoint> endpoints)
     {

@@ -132,6 +132,25 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         }
     }
 
+    /// <summary>Warns about each API server whose Kubernetes CA is not the snapshot's, as after a new kubeadm init.</summary>
+    /// <inheritdoc cref="RequireEncryptionKeysAsync" path="/param"/>
+    public async Task WarnAboutOtherCaAsync(IEnumerable<ApiServerHost> stacked, RestoreSource source, CancellationToken cancellationToken)
+    {
+        PlacedCertificate? stored = null;
+        foreach (ApiServerHost server in _servers.Select(s => s.Host.ApiServer).Concat(stacked))
+        {
+            if (server.Found.Manifest?.ClientCaPath is { } path
+                && (stored ??= source.KubernetesCas(cancellationToken)).Fingerprints.Any()
+                && await server.Session.QueryAsync(PlacedCertificate.Query(path), cancellationToken) is { } own && !own.Overlaps(stored))
+            {
+                context.Events.Warning($"The Kubernetes CA {path} on {server.HostName} is not the one in the snapshot. The snapshot's "
+                    + "nodes and pods will not trust this API server, and their service account tokens may be invalid. Copy the old "
+                    + "/etc/kubernetes/pki and kubeconfig files to that host first. Without them, join every node again, and recreate "
+                    + "all pods and token Secrets.");
+            }
+        }
+    }
+
     /// <summary>Finds the API servers, and warns about each one that will not be restarted. Changes nothing.</summary>
     public async Task InspectAsync(CancellationToken cancellationToken)
     {

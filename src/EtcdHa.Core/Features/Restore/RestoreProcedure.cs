@@ -67,6 +67,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     token => ApiServers.RequireOriginalGoneAsync(token),
                     async token => await ApiServers.RequireEncryptionKeysAsync(
                         await stacked.ApiServersAsync(token), state.Source, request.MayLackEncryptionKeys, token),
+                    async token => await ApiServers.WarnAboutOtherCaAsync(await stacked.ApiServersAsync(token), state.Source, token),
                 ],
                 Pending = Change.On(pending, "pull the etcd image if it is missing"),
                 Apply = token => Restore.FindToolsAsync(state, token),

@@ -1,6 +1,8 @@
+using System.Text;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Restore;
@@ -80,6 +82,19 @@ internal sealed record RestoreSource(string Id)
     /// <summary>Returns the keys that the API servers need to decrypt the snapshot; empty for a survivor, whose data is current.</summary>
     public IReadOnlySet<EncryptionKey> EncryptionKeys(CancellationToken cancellationToken)
         => _encryptionKeys ??= Survivor is null ? History(cancellationToken).EncryptionKeys() : new HashSet<EncryptionKey>();
+
+    /// <summary>
+    /// Returns the CA certificates that the API servers had published in the snapshot. It has none if that ConfigMap is missing or
+    /// encrypted, or if the source is a survivor.
+    /// </summary>
+    public PlacedCertificate KubernetesCas(CancellationToken cancellationToken)
+    {
+        byte[] key = "/registry/configmaps/kube-system/extension-apiserver-authentication"u8.ToArray();
+        byte[] value = (Survivor is null ? History(cancellationToken).ValueOf(key) : null) ?? [];
+
+        // Protobuf stores the PEM text as it is, but a PEM reader needs white space before it.
+        return new(Encoding.Latin1.GetString(value).Replace("-----BEGIN", "\n-----BEGIN", StringComparison.Ordinal), default);
+    }
 
     /// <summary>Returns the reader of a snapshot's keys.</summary>
     public KeyReader Keys(CancellationToken cancellationToken)

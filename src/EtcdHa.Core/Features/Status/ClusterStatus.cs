@@ -31,6 +31,7 @@ internal static class ClusterStatus
             BackupSchedule = facts.Schedule,
             Alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()],
             PendingMembers = [.. facts.Quorum.Members.Where(m => m.IsLearner || !m.HasStarted).Select(m => m.DisplayName)],
+            ApiServers = [.. NodeFindings.ApiServers(facts)],
             Findings = findings,
             NextSteps = [.. ClusterDiagnosis.NextSteps(findings)],
             Problems = Describe(findings.Where(f => f.IsProblem)),

@@ -85,6 +85,11 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             facts = facts with { KubeadmConfig = await KubeadmConfigStatus.CheckAsync(topology, ssh, options.Limits.Member, limit.Token) };
         }
 
+        if (options.Parts.HasFlag(FactParts.ControlPlane))
+        {
+            facts = await new NodeReadiness(ssh.Connector, hosts, options.Limits.Member).AddToAsync(facts, limit.Token);
+        }
+
         if (drift is not null)
         {
             facts = await drift.CompleteAsync(facts, limit.Token);

@@ -86,6 +86,11 @@ internal static class StatusSummary
             yield return ["Database:", $"{EtcdHealthText.Size(size)} of {EtcdHealthText.Size(quota)}"];
         }
 
+        if (cluster.ApiServers.Count > 0)
+        {
+            yield return ["API servers:", string.Join(", ", cluster.ApiServers)];
+        }
+
         if (cluster.CertificateNotAfter is { } expiry)
         {
             yield return ["First certificate expiry:", ReportText.Day(expiry)];

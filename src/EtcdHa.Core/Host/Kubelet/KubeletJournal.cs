@@ -32,7 +32,8 @@ internal static partial class KubeletJournal
         from line in journal
         let error = PodError().Match(line)
         where error.Success
-        select TerminalText.Line(Redaction.Line(error.Groups["reason"].Value).Replace("\\", "", StringComparison.Ordinal));
+        let reason = Redaction.Line(error.Groups["reason"].Value).Replace("\\", "", StringComparison.Ordinal)
+        select TerminalText.Line(reason, maxLength: 800).Trim();
 
     // Kubernetes 1.21 changed this message of pod_workers.go from text to key-value pairs.
     [GeneratedRegex(@"Error syncing pod(, skipping"" err=""(?<reason>.*)"" pod=| .*, skipping: (?<reason>.*))")]

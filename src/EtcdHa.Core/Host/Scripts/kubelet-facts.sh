@@ -60,7 +60,11 @@ crio_facts() {
     fi | lines crio-config
 }
 docker_facts() {
-    driver=$(answer docker info --format '{{.CgroupDriver}}') || driver=
+    driver=
+    # A query would start a Docker that is activated by its socket, and Docker then adds firewall rules.
+    if [ -z "$has_other" ] || systemctl is-active -q docker.service; then
+        driver=$(answer docker info --format '{{.CgroupDriver}}') || driver=
+    fi
     if [ -z "$driver" ] && [ -r /etc/docker/daemon.json ]; then
         driver=$(sed -n 's/.*native\.cgroupdriver=\([a-z]*\).*/\1/p' /etc/docker/daemon.json)
     fi
@@ -86,10 +90,11 @@ for kubelet in "${started%% *}" /usr/bin/kubelet /usr/local/bin/kubelet /opt/bin
 done
 prefixed 'host-name|' < /proc/sys/kernel/hostname
 if [ -e /sys/fs/cgroup/cgroup.controllers ]; then echo 'cgroup|v2'; else echo 'cgroup|v1'; fi
-if socket containerd /var/run/containerd/containerd.sock /run/containerd/containerd.sock; then containerd_facts; fi
-if socket crio /var/run/crio/crio.sock /run/crio/crio.sock; then crio_facts; fi
+has_other=
+if socket containerd /var/run/containerd/containerd.sock /run/containerd/containerd.sock; then has_other=yes; containerd_facts; fi
+if socket crio /var/run/crio/crio.sock /run/crio/crio.sock; then has_other=yes; crio_facts; fi
 docker= sandbox=pod-infra-container-image
-if socket cri-dockerd /var/run/cri-dockerd.sock /run/cri-dockerd.sock; then docker=yes; cri_dockerd_facts; fi
+if socket cri-dockerd /var/run/cri-dockerd.sock /run/cri-dockerd.sock; then docker=yes has_other=; cri_dockerd_facts; fi
 if socket docker /var/run/docker.sock /run/docker.sock; then
     docker=yes
     started_with kubelet "$sandbox" | lines docker-sandbox

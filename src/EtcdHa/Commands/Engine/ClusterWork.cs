@@ -306,7 +306,7 @@ internal sealed class ClusterWork(
 
     // This command still holds the locks.
     private Task<EtcdClusterStatus> ReadStatusForAdviceAsync(CancellationToken cancellationToken)
-        => ReadStatusAsync(new() { IgnoresLocks = true }, cancellationToken);
+        => ReadStatusAsync(new() { IgnoresLocks = true, Parts = FactParts.Diagnosis | FactParts.Causes }, cancellationToken);
 
     private void WriteErrors(IReadOnlyList<Failure> failures)
     {

@@ -68,7 +68,7 @@ public sealed class OtherToolInstructionsTests
     }
 
     [Theory]
-    [InlineData("renew", "On infra2", "kubeadm certs renew etcd-server", "kubeadm certs renew apiserver-etcd-client")]
+    [InlineData("renew", "On infra2", "kubeadm certs renew all", "systemctl restart kubelet")]
     [InlineData("change a flag", "etcd.local.extraArgs", "edit configmap kubeadm-config", "infra0, infra1, infra2")]
     [InlineData("uninstall", "only on infra2", "kubeadm reset", "delete node infra2")]
     [InlineData("replace a host", "Remove-EtcdMember", "delete node infra2", "--print-join-command")]
@@ -94,7 +94,8 @@ public sealed class OtherToolInstructionsTests
 
         string text = ManagerRule.Instructions(facts, new ChangeMemberRequest(Members[0], Members[0] with { Address = "10.0.1.6" }));
 
-        Wording.Mentions(text, "cd /etc/kubernetes/pki/etcd ", """{"ID":"1","peerURLs":["https://10.0.1.6:2380"]}""", "/member/update");
+        Wording.Mentions(text, "init phase certs etcd-peer", "init phase certs apiserver", "kubeadm-config", "cluster-info");
+        Wording.Mentions(text, """{"ID":"1","peerURLs":["https://10.0.1.6:2380"]}""", "/member/update");
         Assert.DoesNotContain("kubeadm reset", text, StringComparison.Ordinal);
     }
 

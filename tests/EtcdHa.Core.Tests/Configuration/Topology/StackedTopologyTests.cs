@@ -28,10 +28,10 @@ public sealed class StackedTopologyTests
     [InlineData(EtcdManager.EtcdHa, 2)]
     [InlineData(EtcdManager.Kubeadm, 0)]
     [InlineData(EtcdManager.Systemd, 0)]
-    public void The_warnings_about_the_token_and_the_size_are_repeated_only_if_EtcdHa_manages_the_cluster(EtcdManager manager, int repeated)
+    public void The_warnings_about_the_token_and_the_size_are_only_for_a_cluster_that_EtcdHa_manages(EtcdManager manager, int count)
     {
         ValidatedTopology validated = TopologyRules.Validate(TwoNodes with { ManagedBy = manager });
 
-        Assert.Equal((2, repeated), (validated.Warnings.Count, validated.RepeatedWarnings.Count));
+        Assert.Equal((count, count), (validated.Warnings.Count, validated.RepeatedWarnings.Count));
     }
 }

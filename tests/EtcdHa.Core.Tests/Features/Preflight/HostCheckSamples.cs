@@ -17,6 +17,7 @@ internal static class HostCheckSamples
     public static readonly UnitState Looping = new("loaded", "activating", "auto-restart", "enabled", 0, []);
     public static readonly PathState Directory = new(PathKind.Directory, "root:root", 0x1ED, "", 0);
 
+    private static readonly UnitState Missing = new("not-found", "inactive", "dead", "", 0, []);
     private static readonly ExpectedFiles NoStaging = new(null, true, null, null, new Dictionary<string, StagedKey>());
 
     /// <summary>infra0 of the kubeadm guide's cluster, with Kubernetes 1.33 and a token.</summary>
@@ -43,7 +44,13 @@ internal static class HostCheckSamples
         return new(
             new(
                 Host, "ubuntu", "ubuntu", "/home/ubuntu", known,
-                new Dictionary<string, UnitState> { [MemberSteps.KubeletUnit] = kubelet ?? Running }),
+                new Dictionary<string, UnitState>
+                {
+                    [MemberSteps.KubeletUnit] = kubelet ?? Running,
+                    ["containerd.service"] = Running,
+                    ["crio.service"] = Missing,
+                    ["docker.service"] = Missing,
+                }),
             lines.ReplaceLineEndings("\n"))
         {
             Files = HostEtcd.ManifestQuery.Files.ToDictionary(file => file, _ => (string?)null),

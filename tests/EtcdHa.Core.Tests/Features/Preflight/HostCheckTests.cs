@@ -168,15 +168,18 @@ public sealed class HostCheckTests
     public void Fault26_A_container_runtime_that_the_kubelet_cannot_use_is_an_error(string lines, EtcdCheckSeverity severity)
         => ApproveFinding(severity, Only(new RuntimeCheck(), lines));
 
+    private const string KubeletFile = "\nkubelet-file|/var/lib/kubelet/config.yaml\nkubelet-field|cgroupDriver|";
+
     private const string Containerd =
         "kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock\ncontainerd-version|containerd 1.7.24\n"
         + "containerd-config|version = 2\ncontainerd-config|[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.runc.options]\n";
 
     [Theory]
-    [InlineData("containerd-config|SystemdCgroup = true", null, EtcdCheckSeverity.Passed)]
-    [InlineData("containerd-config|SystemdCgroup = true\nkubelet-driver|systemd", null, EtcdCheckSeverity.Passed)]
-    [InlineData("containerd-config|SystemdCgroup = false\nkubelet-driver|systemd", null, EtcdCheckSeverity.Error)]
-    [InlineData("kubelet-driver|cgroupfs\nkubelet-driver|systemd", null, EtcdCheckSeverity.Error)]
+    [InlineData("containerd-config|SystemdCgroup = true", null, EtcdCheckSeverity.Warning)]
+    [InlineData("containerd-config|SystemdCgroup = true" + KubeletFile + "systemd", null, EtcdCheckSeverity.Passed)]
+    [InlineData("containerd-config|SystemdCgroup = false" + KubeletFile + "systemd", null, EtcdCheckSeverity.Error)]
+    [InlineData("containerd-config|SystemdCgroup = true" + KubeletFile, null, EtcdCheckSeverity.Error)]
+    [InlineData("kubelet-flag|--cgroup-driver|systemd" + KubeletFile + "cgroupfs", null, EtcdCheckSeverity.Error)]
     [InlineData("containerd-config|SystemdCgroup = true", "cgroupfs", EtcdCheckSeverity.Error)]
     public void Fault26_Different_cgroup_drivers_in_the_kubelet_and_the_runtime_are_an_error(
         string lines, string? requested, EtcdCheckSeverity severity)
@@ -191,11 +194,16 @@ public sealed class HostCheckTests
     }
 
     [Fact]
+    public void The_cgroup_driver_of_a_kubelet_that_is_not_configured_yet_passes() => Assert.All(
+        new RuntimeCheck().Evaluate(Subject(), Facts(Containerd + "containerd-config|SystemdCgroup = true", Looping)),
+        result => Assert.Equal(EtcdCheckSeverity.Passed, result.Severity));
+
+    [Fact]
     public void A_cgroup_driver_mismatch_passes_if_the_kubelet_gets_its_driver_from_the_runtime()
     {
         string reported = Containerd.Replace("1.7.24", "2.1.3", StringComparison.Ordinal)
             .Replace("v1.33.13", "v1.34.1", StringComparison.Ordinal)
-            + "kubelet-driver|cgroupfs\ncontainerd-config|SystemdCgroup = true";
+            + "containerd-config|SystemdCgroup = true" + KubeletFile + "cgroupfs";
         Assert.All(new RuntimeCheck().Evaluate(Subject(), Facts(reported)), r => Assert.Equal(EtcdCheckSeverity.Passed, r.Severity));
     }
 

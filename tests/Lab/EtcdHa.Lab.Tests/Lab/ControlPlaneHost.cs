@@ -21,6 +21,11 @@ internal static class ControlPlaneHost
     /// <summary>Runs <c>kubeadm init</c> with stacked etcd. The host is also the control plane endpoint.</summary>
     public static void KubeadmInitStacked(this LabHost host) => host.KubeadmInit($"""
         apiVersion: kubeadm.k8s.io/v1beta4
+        kind: InitConfiguration
+        localAPIEndpoint:
+          advertiseAddress: {host.Address}
+        ---
+        apiVersion: kubeadm.k8s.io/v1beta4
         kind: ClusterConfiguration
         kubernetesVersion: {host.Root("kubeadm version -o short")}
         controlPlaneEndpoint: {host.Address}:6443

@@ -11,13 +11,13 @@ internal static class ShellAdvice
         : command;
 
     /// <summary>Runs each command on the hosts that the prose above it names last, or on all hosts if that prose names none.</summary>
-    public static void Follow(string advice, IReadOnlyList<LabHost> hosts)
+    public static void Follow(string advice, IReadOnlyList<LabHost> hosts, int timeoutSec = 60)
     {
         foreach (Line line in Read(advice, hosts).Where(line => line.IsCommand))
         {
             foreach (LabHost host in line.Hosts.Count > 0 ? line.Hosts : hosts)
             {
-                host.Root(line.Text);
+                host.Root(line.Text, timeoutSec);
             }
         }
     }

@@ -47,7 +47,7 @@ internal sealed class GroundTruth(RescueCase row, RescueCluster cluster, Inciden
         "EarlierDataIsWanted" => IsEarlierDataWanted,
         "PresentDataIsWanted" => !IsEarlierDataWanted,
         "RestoreIsWanted" => row.Fault == Fault.KilledWantedRestore,
-        "ChangeIsUnwanted" => row.Fault == Fault.KilledUnwantedRestore,
+        "ChangeIsUnwanted" => row.Fault is Fault.KilledUnwantedRestore or Fault.OnHost,
         "DataIsUnwanted" => DiscardsOnlyUnwantedData(step),
         string unknown => throw new NotSupportedException($"The rescue test has no answer to the condition {unknown}."),
     };

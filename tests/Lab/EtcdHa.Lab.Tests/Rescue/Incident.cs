@@ -57,6 +57,10 @@ internal sealed class Incident(RescueCase row, RescueCluster cluster, Witness wi
             case Fault.KilledWantedRestore or Fault.KilledUnwantedRestore:
                 KillRestore();
                 break;
+            case Fault.OnHost:
+                cluster.Inject(row.HostFault!, Broken);
+                WaitFor("the member is not healthy", host => witness.Inspect(host) is null);
+                break;
             default:
                 throw new NotSupportedException($"The test cannot inject {row.Fault}.");
         }

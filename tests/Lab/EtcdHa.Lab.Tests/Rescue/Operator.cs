@@ -70,6 +70,12 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
         return null;
     }
 
+    public void DoByHand(EtcdAction step, string script)
+    {
+        cluster.OpenNetwork();
+        RunOnHosts(HostsOf(new(step)), script);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static ErrorRecord? FirstError(ScriptResult result)

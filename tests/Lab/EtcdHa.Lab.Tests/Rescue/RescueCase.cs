@@ -34,6 +34,9 @@ internal enum Fault
 
     /// <summary>The same, but the operator wants the data that the cluster had.</summary>
     KilledUnwantedRestore,
+
+    /// <summary>The row's <see cref="HostFault"/>. All data is intact.</summary>
+    OnHost,
 }
 
 /// <summary>One row of the rescue test.</summary>
@@ -84,16 +87,21 @@ internal sealed record RescueCase(string Name, Shape Shape, Fault Fault, int[] B
         new("systemd-two-dead", Systemd, DeadHost, [0, 1], From: 2, Snapshot: true),
     ];
 
+    public HostFault? HostFault { get; init; }
+
+    /// <summary>The finding that must come first; null for any.</summary>
+    public EtcdFindingId? Cause { get; init; }
+
     public int Size => Shape == OneStacked ? 1 : 3;
 
     public bool IsStacked => Shape is OneStacked or ThreeStacked;
 
-    /// <summary>Returns the rows that ETCDHA_RESCUE_ROWS and ETCDHA_RESCUE_SHARE select; by default all rows.</summary>
-    public static IEnumerable<RescueCase> Selected()
+    /// <summary>Returns the rows that ETCDHA_RESCUE_ROWS and ETCDHA_RESCUE_SHARE select; by default all.</summary>
+    public static IEnumerable<RescueCase> Selected(IEnumerable<RescueCase> rows)
     {
         string[] patterns = (Environment.GetEnvironmentVariable("ETCDHA_RESCUE_ROWS") ?? "*").Split(',');
         int[] share = [.. (Environment.GetEnvironmentVariable("ETCDHA_RESCUE_SHARE") ?? "1/1").Split('/').Select(int.Parse)];
-        return All.Where(row => patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, row.Name)))
+        return rows.Where(row => patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, row.Name)))
             .Where((_, index) => index % share[1] == share[0] - 1);
     }
 }

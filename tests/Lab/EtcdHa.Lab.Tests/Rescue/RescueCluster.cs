@@ -11,6 +11,7 @@ internal sealed class RescueCluster(RescueCase row) : IDisposable
 
     private readonly Stack<IDisposable> _cleanUp = [];
     private readonly Dictionary<LabHost, IDisposable> _dead = [];
+    private IDisposable? _networkRule;
 
     /// <summary>The parent of the workstation's folders.</summary>
     public string Root { get; private set; } = "";
@@ -68,6 +69,19 @@ internal sealed class RescueCluster(RescueCase row) : IDisposable
         }
     }
 
+    public void Inject(HostFault fault, IReadOnlyList<LabHost> hosts)
+    {
+        _cleanUp.Push(fault.Inject(this, hosts));
+        _networkRule = fault.DroppedBetweenHosts is { } rule ? Firewall.DropBetweenHosts(rule) : null;
+    }
+
+    /// <summary>Removes the rule of <see cref="HostFault.DroppedBetweenHosts"/>, if there is one.</summary>
+    public void OpenNetwork()
+    {
+        _networkRule?.Dispose();
+        _networkRule = null;
+    }
+
     /// <summary>Whether etcd has exited with an error since <see cref="WhileStopped"/>.</summary>
     public bool HasCrashed(LabHost host)
     {
@@ -95,6 +109,7 @@ internal sealed class RescueCluster(RescueCase row) : IDisposable
 
     public void Dispose()
     {
+        OpenNetwork();
         foreach (LabHost host in Dead.ToArray())
         {
             Replace(host);

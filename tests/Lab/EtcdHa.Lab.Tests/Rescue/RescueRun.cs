@@ -9,13 +9,18 @@ internal sealed partial class RescueRun(RescueCase row, GroundTruth truth, Opera
 {
     private const int MaxSteps = 10;
 
-    // How long the operator waits before a problem counts as persistent.
-    private const int PatienceSeconds = 15;
-
     private readonly List<AdvisedStep> _tried = [];
+
+    // How long the operator waits before a problem counts as persistent. The steps for a firewall and an API server name a minute.
+    private int PatienceSeconds => row.Fault == Fault.OnHost ? 60 : 15;
 
     public void FollowAdvice()
     {
+        if (row.Cause is { } cause)
+        {
+            RequireFirstFinding(cause);
+        }
+
         for (int count = 0; count < MaxSteps; count++)
         {
             EtcdClusterStatus status = LabClock.Poll(PatienceSeconds, rescuer.ReadStatus, NeedsNoWaiting);
@@ -55,6 +60,18 @@ internal sealed partial class RescueRun(RescueCase row, GroundTruth truth, Opera
 
     [GeneratedRegex(@"no (\w+ )?member has (\w+ ){0,2}data", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex NoMemberHasData();
+
+    private void RequireFirstFinding(EtcdFindingId cause)
+    {
+        EtcdFinding first = rescuer.ReadStatus().Findings[0];
+        rescuer.RecordStatus();
+        Assert.Equal(cause, first.Id);
+        if (row.HostFault?.ByHand is var (words, script))
+        {
+            Assert.Contains(words, first.Actions[0].Description, StringComparison.Ordinal);
+            rescuer.DoByHand(first.Actions[0], script);
+        }
+    }
 
     private bool NeedsNoWaiting(EtcdClusterStatus status)
         => !Problems(status).Any() || Choose(status, hasWaited: false) is not null || SaysTruthfullyThatNoDataIsLeft(status);

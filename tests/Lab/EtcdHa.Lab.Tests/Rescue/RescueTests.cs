@@ -7,21 +7,21 @@ namespace EtcdHa.Lab.Tests.Rescue;
 [Collection<OwnCluster>]
 public sealed class RescueTests(OwnClusters clusters)
 {
-    public static TheoryData<string> Rows => [.. RescueCase.Selected().Select(row => row.Name)];
+    public static TheoryData<string> Rows => [.. RescueCase.Selected(RescueCase.All).Select(row => row.Name)];
 
     [LabTheory]
     [MemberData(nameof(Rows))]
     public void An_operator_who_arrives_after_a_fault_and_follows_the_advice_keeps_all_surviving_data(string row)
-        => Rescue(RescueCase.All.Single(candidate => candidate.Name == row));
+        => Rescue(RescueCase.All.Single(candidate => candidate.Name == row), clusters);
 
     [LabTheory]
     [Integration]
     [InlineData("stacked-database-first-from-broken")]
     [InlineData("single-database")]
     public void The_advice_for_a_damaged_database_on_the_first_node_leads_to_one_healthy_cluster(string row)
-        => Rescue(RescueCase.All.Single(candidate => candidate.Name == row));
+        => Rescue(RescueCase.All.Single(candidate => candidate.Name == row), clusters);
 
-    private void Rescue(RescueCase row)
+    internal static void Rescue(RescueCase row, OwnClusters clusters)
     {
         using var cluster = new RescueCluster(row);
         cluster.Build(clusters);

@@ -21,6 +21,21 @@ public sealed class MonitoringRunbookTests(OwnClusters clusters) : RunbookTest(c
     }
 
     [LabFact]
+    public void Find_the_cause_of_a_member_that_is_down()
+    {
+        Install();
+        File.Delete(Workstation.TopologyFile);
+        Directory.Delete(Workstation.Staging, recursive: true);
+        using RunbookRun runbook = Open("troubleshooting.md");
+
+        runbook.RunUntil("a member is down");
+        Members[2].Root("systemctl stop kubelet; kill $(pgrep -x etcd); while pgrep -x etcd; do sleep 0.1; done");
+        AwaitLeader();
+
+        Assert.Contains("sudo systemctl enable --now kubelet", runbook.RunToEnd(), StringComparison.Ordinal);
+    }
+
+    [LabFact]
     public void Run_unattended_jobs()
     {
         Install();

@@ -1,0 +1,189 @@
+using System.Collections.Concurrent;
+using System.Net;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>
+/// Finds out why members are not healthy. It runs the read-only host checks on their hosts, and tests the connections between them and
+/// their peers. The preflight uses the same checks. A host that does not answer is left out.
+/// </summary>
+internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, TimeProvider clock)
+{
+    private static readonly ExpectedFiles NoFiles = new(null, false, null, null, new Dictionary<string, StagedKey>());
+
+    private readonly ConcurrentDictionary<string, string> _failures = new(StringComparer.Ordinal);
+
+    /// <param name="suspects">The members that are not healthy. A member that is joining need not be in the topology.</param>
+    /// <param name="others">The other members whose hosts are known to answer.</param>
+    public async Task<FoundCauses> RunAsync(
+        IReadOnlyList<EtcdMember> suspects, IReadOnlyList<EtcdMember> others, CancellationToken cancellationToken)
+    {
+        CheckedHost?[] answers = await Task.WhenAll(
+            suspects.Concat(others).Select(member => CheckAsync(member, suspects.Contains(member), cancellationToken)));
+        CheckedHost[] all = [.. answers.OfType<CheckedHost>()];
+        Link[] links = await LinksAsync(all, cancellationToken);
+        HostCause[] clocks = [.. OfClocks(all)];
+        List<HostCause> causes = [.. all.SelectMany(host => host.Causes()), .. OfLinks(links), .. clocks];
+        if (!clocks.Any(cause => cause.Stops.Count > 0))
+        {
+            causes.AddRange(OfRejections(all));
+        }
+
+        // The liveness probe of older manifests fails without a quorum, so this can be the symptom of any other cause.
+        if (!causes.Any(cause => cause.Stops.Count > 0))
+        {
+            causes.AddRange(all.Select(host => host.OfTermination()).OfType<HostCause>());
+        }
+
+        Examination[] examinations = [.. all.Where(host => host.IsSuspect).Select(host => host.Examination(RuledOut(host)))];
+        return new(causes, examinations) { Failures = _failures };
+
+        IEnumerable<string> RuledOut(CheckedHost host)
+        {
+            Link[] own = [.. links.Where(link => link.IsPeerPort && (link.From == host || link.To == host))];
+            return own.Length > 0 && own.All(link => link.IsOpen) ? ["a firewall that drops packets between the peers"] : [];
+        }
+    }
+
+    private async Task<CheckedHost?> CheckAsync(EtcdMember member, bool isSuspect, CancellationToken cancellationToken)
+    {
+        try
+        {
+            HostSession session = await hosts.OpenAsync(member, cancellationToken);
+            DateTimeOffset sent = clock.GetUtcNow();
+            EtcdTopology own = topology.Members.Contains(member) ? topology : topology with { Members = [.. topology.Members, member] };
+            var subject = new CheckSubject(own, member, session.HostName, NoFiles, new(), sent);
+            HostAnswer answer = await session.QueryAsync(CheckedHost.Queries(subject, isSuspect), cancellationToken, mayFail: true);
+            var host = new CheckedHost(subject, isSuspect, answer, ClockSample.Of(sent, clock.GetUtcNow(), answer.Values("clock")));
+
+            // Throws here if the answer is unreadable.
+            host.Causes();
+            return host;
+        }
+        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
+        {
+            _failures[member.Address] = e is EtcdHaException ? e.Message : "no answer in time";
+            return null;
+        }
+    }
+
+    private async Task<Link[]> LinksAsync(CheckedHost[] all, CancellationToken cancellationToken)
+    {
+        // A host without its address cannot be reached for that reason.
+        CheckedHost[] present = [.. all.Where(host => HostFirewall.Of(host.Member, host.Answer) is not null)];
+        Link[] links = [.. (await Task.WhenAll(present.Select(ConnectAsync))).SelectMany(found => found)];
+
+        // An etcd that keeps crashing listens only for a moment. A refused connection after its exit is no sign of a firewall.
+        CheckedHost[] refusing = [.. links.Where(link => link.IsRefused).Select(link => link.To).Distinct()];
+        bool[] isAlive = await Task.WhenAll(refusing.Select(StillRunsAsync));
+        return [.. links.Where(link => !link.IsRefused || isAlive[Array.IndexOf(refusing, link.To)])];
+
+        async Task<IEnumerable<Link>> ConnectAsync(CheckedHost from)
+        {
+            (CheckedHost To, ReachableEndpoint Endpoint)[] targets =
+            [
+                .. present.Where(to => to != from && (to.IsSuspect || from.IsSuspect)).SelectMany(
+                    to => (int[])[to.Member.EffectivePeerPort(topology), to.Member.EffectiveClientPort(topology)],
+                    (to, port) => (to, EndpointOf(to, port))),
+            ];
+            var query = new HostQuery<HostAnswer>(ReachabilityCheck.Script(targets.Select(t => (t.To.Member, t.Endpoint.Port))), a => a);
+            if (targets.Length == 0 || await TryAsync(from, query) is not { } answer)
+            {
+                return [];
+            }
+
+            return targets.Zip(
+                ReachabilityCheck.Evaluate(answer, from.Member, targets.Select(target => target.Endpoint)),
+                (target, result) => new Link(from, target.To, target.Endpoint, result)
+                {
+                    IsPeerPort = target.Endpoint.Port == target.To.Member.EffectivePeerPort(topology),
+                    IsRefused = ReachabilityCheck.IsRefused(answer, target.Endpoint),
+                });
+        }
+
+        async Task<bool> StillRunsAsync(CheckedHost host)
+        {
+            string tests = string.Concat(host.Symptoms.Etcd.Own.Select(etcd => $"[ -d /proc/{etcd.Id} ] || echo 'exited|'\n"));
+            return !links.Any(link => link.To == host && link.IsRefused && !link.IsOpen)
+                || (tests.Length > 0 && await TryAsync(host, new(tests, answer => answer)) is { } found && found.Value("exited") is null);
+        }
+
+        Task<HostAnswer?> TryAsync(CheckedHost host, HostQuery<HostAnswer> query)
+            => hosts.TryQueryAsync(host.Member, query, TimeSpan.FromSeconds(15), cancellationToken);
+    }
+
+    private static ReachableEndpoint EndpointOf(CheckedHost host, int port)
+    {
+        bool isListening = ListeningSocket.Read(host.Answer).Any(s => s.ConflictsWith(IPAddress.Parse(host.Member.Address), port));
+        return new(host.Member, port, isListening) { Firewall = HostFirewall.Of(host.Member, host.Answer) };
+    }
+
+    // The members do not need each other's client port. It matters to a node that joins, and if etcd runs but does not answer.
+    private IEnumerable<HostCause> OfLinks(Link[] links) =>
+        from link in links
+        where link.Result.Severity == EtcdCheckSeverity.Error
+            && (link.IsPeerPort || (link.To.IsSuspect && link.To.Symptoms.IsRunning) || !topology.Members.Contains(link.From.Member))
+        group link by link.To into blocked
+        let to = blocked.Key.Member
+        orderby to.Name
+        let first = blocked.First()
+        let ports = blocked.Select(link => link.Endpoint.Port).Distinct().ToArray()
+        let open = first.Result.Value is null ? (first.Result.Remedy, Commands: []) : first.Endpoint.Firewall!.Open(to, ports)
+        let sources = string.Join(", ", blocked.Select(link => link.From.Member).Distinct())
+        select new HostCause(
+            PortBlocked, to,
+            $"{sources} cannot connect to the {string.Join(" and ", blocked.Select(l => l.IsPeerPort ? "peer" : "client").Distinct())} "
+                + $"port: {first.Result.Finding}",
+            open.Remedy, open.Commands)
+        {
+            Stops =
+            [
+                .. blocked.SelectMany(link => link.IsPeerPort ? [link.From, link.To] : new[] { link.To })
+                    .Where(host => host.IsSuspect && !EtcdLog.ReportsDataLoss(host.Symptoms.LastErrors))
+                    .Select(host => host.Member.Name).Distinct(),
+            ],
+        };
+
+    // A wrong clock alone does not stop etcd. It does if the certificates seem not yet valid, or expired.
+    private static IEnumerable<HostCause> OfClocks(CheckedHost[] all) =>
+        from pair in all.Zip(ClockCheck.Evaluate([.. all.Select(host => host.Clock)]))
+        let host = pair.First
+        let isInvalid = host.IsOutsideValidity()
+        let failed = pair.Second.FirstOrDefault(r => r.Severity == EtcdCheckSeverity.Error || (isInvalid && r.Target.Length > 0))
+        where failed is not null && all.Any(other => other.IsSuspect)
+        select new HostCause(
+            ClockWrong, host.Member, failed.Finding + (isInvalid ? ", so the host takes valid certificates for invalid" : ""),
+            $"On {host.Member}, synchronize the clock, and check the result:", ["timedatectl set-ntp true", "timedatectl"])
+        {
+            Stops = isInvalid && host.IsSuspect ? [host.Member.Name] : [],
+        };
+
+    // An expired certificate has its own finding.
+    private static IEnumerable<HostCause> OfRejections(CheckedHost[] all) =>
+        from host in all
+        where host.IsSuspect
+        let rejections = all.Where(peer => peer != host).Select(peer => (peer.Member, Error: peer.Symptoms.RejectionOf(host.Addresses)))
+            .Where(rejection => rejection.Error?.Contains("has expired", StringComparison.Ordinal) == false).ToArray()
+        where rejections.Length > 0
+        select new HostCause(
+            PeerCertificateRejected, host.Member,
+            $"its peer certificate is rejected by {string.Join(", ", rejections.Select(r => r.Member))}: {rejections[0].Error}",
+            $"Issue a peer certificate for {host.Member} that the cluster's CA signs, with the host's address as a SAN.", [])
+        {
+            Stops = [host.Member.Name],
+        };
+
+    private sealed record Link(CheckedHost From, CheckedHost To, ReachableEndpoint Endpoint, CheckResult Result)
+    {
+        public bool IsPeerPort { get; init; }
+
+        public bool IsRefused { get; init; }
+
+        /// <summary>A port on which nothing listens refuses the connection.</summary>
+        public bool IsOpen => Result.Severity == EtcdCheckSeverity.Passed || (IsRefused && Endpoint.IsListening == false);
+    }
+}

@@ -1,0 +1,276 @@
+using System.Net;
+using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>The checks of one host, and the decision which of their failures stop its etcd. Performs no I/O.</summary>
+/// <param name="isSuspect">Whether the member is not healthy.</param>
+internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnswer answer, ClockSample? clock)
+{
+    private static readonly IHostCheck[] OfSuspect =
+        [new AddressCheck(), new PortCheck(), new RuntimeCheck(), new SwapCheck(), new DiskSpaceCheck(), new DataAccessCheck()];
+
+    private static readonly Dictionary<EtcdHostCheckKind, string> Subjects = new()
+    {
+        [EtcdHostCheckKind.Address] = "the address",
+        [EtcdHostCheckKind.Port] = "a port in use",
+        [EtcdHostCheckKind.ContainerRuntime] = "the container runtime",
+        [EtcdHostCheckKind.CgroupDriver] = "the cgroup driver",
+        [EtcdHostCheckKind.Swap] = "swap",
+        [EtcdHostCheckKind.DataAccess] = "a read-only disk, the owner of the data",
+    };
+
+    public EtcdMember Member => subject.Member;
+
+    public bool IsSuspect => isSuspect;
+
+    public HostAnswer Answer => answer;
+
+    public ClockSample? Clock => clock;
+
+    public HostSymptoms Symptoms => field ??= answer.Of(HostSymptoms.Query(subject.Topology, Member));
+
+    public string[] Addresses => [.. answer.Of(AddressCheck.Addresses).Where(IsRoutable).Select(address => address.ToString())];
+
+    /// <summary>Whether etcd is meant to run here, and does not.</summary>
+    private bool IsDown => isSuspect && !Symptoms.IsRunning && (Symptoms.Etcd.Manifest is not null || !subject.Kind.HasStaticPod);
+
+    private string Start => subject.Kind.StartCommand(Symptoms.Unit?.Name);
+
+    private CheckResult[] Results => field ??= [.. Checks(subject, isSuspect).SelectMany(check => check.Evaluate(subject, answer))];
+
+    public static IEnumerable<HostQuery> Queries(CheckSubject subject, bool isSuspect) =>
+    [
+        new(ClockSample.Script("first")), .. Checks(subject, isSuspect).Select(check => check.Query(subject)), HostFirewall.Query,
+        HostSymptoms.Query(subject.Topology, subject.Member), PeerCertificate(subject), new(ClockSample.Script("last")),
+    ];
+
+    /// <summary>Returns the faults of the host itself. A fault comes before those that it can cause.</summary>
+    public IReadOnlyList<HostCause> Causes()
+    {
+        HostCause[] found =
+        [
+            .. ((HostCause?[])[OfAddress(), OfDisk(), OfDataAccess(), OfRuntime(), OfDriver(), OfSwap(), OfPort()]).OfType<HostCause>(),
+        ];
+        return found.Any(cause => cause.Stops.Count > 0) || (OfKubelet() ?? OfImage() ?? OfMemory()) is not { } last
+            ? found
+            : [last, .. found];
+    }
+
+    /// <summary>Whether the host's clock is outside the validity of its certificate, although the workstation's is inside.</summary>
+    public bool IsOutsideValidity()
+    {
+        CertificateDocument? own = answer.Of(PeerCertificate(subject))?.Document;
+        bool IsValidAt(DateTimeOffset time) => time >= own!.NotBefore && time <= own.NotAfter;
+        return own is not null && clock is not null && IsValidAt(subject.Now) && !IsValidAt(subject.Now + clock.Offset);
+    }
+
+    /// <summary>Returns the cause of an etcd that is stopped again and again; null if the log does not show that.</summary>
+    public HostCause? OfTermination()
+    {
+        HostEtcd etcd = Symptoms.Etcd;
+        bool hasFailed = Symptoms.Log.Any(line => line.Level == EtcdLogLevel.Fatal);
+        if (!isSuspect || etcd is not { Manifest: { } manifest, IsKubeletRunning: true } || !Symptoms.WasTerminated || hasFailed)
+        {
+            return null;
+        }
+
+        string metrics = etcd.NextStart?["listen-metrics-urls"] ?? "";
+        bool isProbeLocal = manifest.Contains("host: 127.0.0.1", StringComparison.Ordinal);
+        MemberUrl[] urls = [.. EtcdUrls.Parse(metrics)];
+        if (isProbeLocal && urls.Length > 0 && !urls.Any(url => url.Host is "127.0.0.1" or "0.0.0.0" or "::" or "localhost"))
+        {
+            string local = (urls[0] with { Host = "127.0.0.1" }).ToString();
+            return Stopping(new(
+                EtcdStoppedByKubelet, Member,
+                $"the kubelet keeps stopping etcd: it probes 127.0.0.1, but listen-metrics-urls is {TerminalText.Line(metrics)}",
+                $"On {Member}, add the loopback address:",
+                [$"sed -i {PosixShell.Word($"s|--listen-metrics-urls=|&{local},|")} {MemberSteps.ManifestPath}", Start]));
+        }
+
+        // A restart by hand also ends with this signal, so only the kubelet's log shows that it happens again and again.
+        if (!Symptoms.KubeletLogs("CrashLoopBackOff") || Symptoms.IsRunning)
+        {
+            return null;
+        }
+
+        return Stopping(new(
+            EtcdStoppedByKubelet, Member, "etcd did not fail: the kubelet keeps stopping it with SIGTERM",
+            "The kubelet does that if the liveness probe fails, as on a slow disk, or if the pod's sandbox keeps dying. "
+                + $"On {Member}, find the reason in its log:",
+            [ShellSteps.Shell("journalctl -u kubelet --since -15min | grep -iE \"probe|sandbox|killing\" | tail -n 20")]));
+    }
+
+    public Examination Examination(IEnumerable<string> alsoRuledOut)
+    {
+        IEnumerable<string> passed = Results.GroupBy(result => result.Check)
+            .Where(same => Subjects.ContainsKey(same.Key) && same.All(result => result.Severity == EtcdCheckSeverity.Passed))
+            .Select(same => Subjects[same.Key]);
+        bool hasSpace = Results.Any(r => r is { Check: EtcdHostCheckKind.DiskSpace, Value: not null }) && OfDisk() is null;
+        string?[] others = [hasSpace ? "a full disk" : null, Symptoms.Etcd.IsKubeletRunning ? "a stopped kubelet" : null];
+        return new(Member, [.. alsoRuledOut, .. passed, .. others.OfType<string>()], Symptoms.LastErrors);
+    }
+
+    // A node's etcd can be healthy for minutes between two restarts, so its cgroup driver is always compared.
+    private static IEnumerable<IHostCheck> Checks(CheckSubject subject, bool isSuspect) => OfSuspect
+        .Where(check => isSuspect || check is PortCheck || (check is RuntimeCheck && subject.Kind == HostKind.KubernetesNode))
+        .Where(check => check.AppliesTo(subject.Kind));
+
+    private static HostQuery<PlacedCertificate?> PeerCertificate(CheckSubject subject)
+        => PlacedCertificate.Query(subject.Member.PathOf(subject.Topology, KubeadmCertificates.PeerName + ".crt"));
+
+    private static bool IsRoutable(IPAddress address) => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal;
+
+    private CheckResult? Failed(EtcdHostCheckKind kind)
+        => Array.Find(Results, result => result.Check == kind && result.Severity == EtcdCheckSeverity.Error);
+
+    private HostCause Stopping(HostCause cause) => cause with { Stops = [Member.Name] };
+
+    private HostCause Of(EtcdFindingId id, CheckResult failed, bool stops)
+    {
+        var cause = new HostCause(id, Member, failed.Finding, failed.Remedy, failed.Commands.Count == 0 ? [] : [.. failed.Commands, Start]);
+        return stops ? Stopping(cause) : cause;
+    }
+
+    // SSH shows which of several addresses is the host's own. The others may be those of a container network.
+    private HostCause? OfAddress()
+    {
+        if (Failed(EtcdHostCheckKind.Address) is not { } failed)
+        {
+            return null;
+        }
+
+        bool isSix = Member.Address.Contains(':', StringComparison.Ordinal);
+        string[] candidates = [.. Addresses.Where(address => address.Contains(':', StringComparison.Ordinal) == isSix)];
+        string?[] hints = [MemberUrl.Parse(Symptoms.Etcd.Settings?["listen-peer-urls"] ?? "")?.Host, Member.SshTarget?.HostName];
+        return Of(AddressMissing, failed, stops: true) with
+        {
+            NewAddress = hints.FirstOrDefault(candidates.Contains) ?? (candidates is [var only] ? only : null),
+        };
+    }
+
+    private HostCause? OfDisk()
+    {
+        string directory = subject.Topology.DataDirectory;
+        CheckResult? space = Array.Find(Results, r => r.Check == EtcdHostCheckKind.DiskSpace && r.Target == directory);
+        bool isLogged = Symptoms.LastErrors.Contains("no space left on device", StringComparison.OrdinalIgnoreCase);
+
+        // etcd allocates 64 MB for its write-ahead log when it starts. On a full disk, the runtime may be unable to log that.
+        bool isFull = space is { Severity: EtcdCheckSeverity.Error } or { Value: < (64L << 20) };
+        if (!IsDown || !isFull || !(isLogged || Symptoms.LastErrors.Length == 0 || space!.Value is < (1L << 20)))
+        {
+            return null;
+        }
+
+        return Stopping(new(
+            DiskSpaceLow, Member, $"the disk is full: {space!.Finding}",
+            $"On {Member}, find and delete other large files, and then start etcd. Do not delete anything in {directory}/member:",
+            [
+                ShellSteps.Shell($"du -axh \"$(stat -L -c %m {PosixShell.Word(directory)})\" | sort -h | tail -n 20"),
+                Start,
+            ]));
+    }
+
+    private HostCause? OfDataAccess()
+        => Failed(EtcdHostCheckKind.DataAccess) is { Value: EtcdFindingId id } failed ? Of(id, failed, stops: isSuspect) : null;
+
+    // Containers outlive their runtime, so a running etcd has another problem.
+    private HostCause? OfRuntime() => Failed(EtcdHostCheckKind.ContainerRuntime) is { } failed && (IsDown || failed.Commands.Count > 0)
+        ? Of(RuntimeDown, failed, IsDown)
+        : null;
+
+    private HostCause? OfDriver() => Failed(EtcdHostCheckKind.CgroupDriver) is { } failed
+        ? Of(CgroupDriverMismatch, failed, isSuspect && (Symptoms.WasTerminated || (IsDown && Symptoms.KubeletLogs("cgroup"))))
+        : null;
+
+    private HostCause? OfSwap()
+    {
+        bool isLogged = Symptoms.KubeletLogs("with swap on is not supported");
+        return Failed(EtcdHostCheckKind.Swap) is { } failed && IsDown && isLogged
+            ? Of(SwapEnabled, failed with { Remedy = $"On {Member}, turn swap off, also for the next boot:" }, stops: true)
+            : null;
+    }
+
+    private HostCause? OfPort() => IsDown && Failed(EtcdHostCheckKind.Port) is { } failed
+        ? Of(PortInUse, failed.Commands.Count == 0 ? failed : failed with { Remedy = $"Stop it on {Member}:" }, stops: true)
+        : null;
+
+    private HostCause? OfKubelet()
+    {
+        if (!IsDown || !subject.Kind.HasStaticPod || Symptoms.Etcd.IsKubeletRunning)
+        {
+            return null;
+        }
+
+        UnitState unit = answer.State.Units[MemberSteps.KubeletUnit];
+        if (KubeletInUse.MissingFile(answer) is { } file)
+        {
+            return Stopping(new(
+                KubeletDown, Member, $"the kubelet is not configured: {TerminalText.Line(file)} does not exist",
+                $"Copy that file to {Member} from another node or from a backup, and start the kubelet.", []));
+        }
+
+        if (unit.ActiveState == "inactive")
+        {
+            string[] unmask = unit.LoadState == "masked" ? ["systemctl unmask kubelet"] : [];
+            return Stopping(new(
+                KubeletDown, Member, "the kubelet is stopped, so etcd is not started", $"On {Member}, start the kubelet:",
+                [.. unmask, "systemctl enable --now kubelet"]));
+        }
+
+        // systemd's own lines only repeat that the kubelet has exited.
+        string log = KubeletJournal.Excerpt(
+            string.Join('\n', Symptoms.KubeletLog.Where(line => !line.Contains("kubelet.service", StringComparison.Ordinal))));
+        return Stopping(new(
+            KubeletDown, Member, $"the kubelet keeps exiting, so etcd is not started{(log.Length > 0 ? $": {log}" : "")}",
+            $"Correct the kubelet's configuration on {Member}. 'systemctl cat kubelet' lists its files.", []));
+    }
+
+    private HostCause? OfImage()
+    {
+        string? image = ManifestDifference.ImageOf(Symptoms.Etcd.Manifest ?? "");
+        if (!IsDown || image is null || Symptoms.PullError(image) is not { } error)
+        {
+            return null;
+        }
+
+        return Stopping(new(
+            ImageNotPulled, Member, $"the kubelet cannot pull an image for etcd: {error}",
+            $"Check the name of the image in {MemberSteps.ManifestPath} on {Member}, and the host's access to the registry. Without a "
+                + "registry, export the image on another host, and import it with 'ctr -n k8s.io images import'.",
+            []));
+    }
+
+    private HostCause? OfMemory()
+    {
+        if (!isSuspect || Symptoms.OutOfMemory is not { } line || Symptoms.Log.Any(entry => entry.Level == EtcdLogLevel.Fatal))
+        {
+            return null;
+        }
+
+        string evidence = $"etcd was killed for lack of memory: {line}";
+        bool hasLimit = !line.StartsWith("Out of memory", StringComparison.Ordinal);
+        return Stopping((hasLimit, Symptoms.Unit) switch
+        {
+            (true, { } unit) => new(
+                EtcdFindingId.OutOfMemory, Member, evidence, $"On {Member}, remove the service's memory limit, or add memory:",
+                [$"systemctl set-property {PosixShell.Word(unit.Name)} MemoryMax=infinity", Start]),
+            (true, null) => new(
+                EtcdFindingId.OutOfMemory, Member, evidence,
+                $"Raise or remove resources.limits.memory in {MemberSteps.ManifestPath} on {Member}, and in the patch that sets it.", []),
+            _ => new(
+                EtcdFindingId.OutOfMemory, Member, evidence,
+                $"Add memory to the host, or stop what uses it. On {Member}, list the largest processes:",
+                [ShellSteps.Shell("ps -eo rss,pid,comm --sort -rss | head")]),
+        });
+    }
+}

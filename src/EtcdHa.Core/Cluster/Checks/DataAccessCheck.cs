@@ -1,0 +1,62 @@
+using System.Globalization;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Checks.CheckResult;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>Checks that etcd can write to its existing data: the file system is writable, and etcd's user owns the files.</summary>
+internal sealed class DataAccessCheck : IHostCheck
+{
+    public HostQuery Query(CheckSubject subject) => new($$"""
+        data={{PosixShell.Quote(subject.Topology.DataDirectory)}}
+        [ -d "$data/member" ] || { echo 'data-access|absent'; exit 0; }
+        env test -w "$data/member" || printf 'data-read-only|%s\n' "$(stat -L -c %m -- "$data/member")"
+        find "$data/" -maxdepth 3 \( -path "$data/" -o -path "$data/member" -o -path "$data/member/*" \) -printf 'data-owner|%U|%m\n'
+        echo 'data-access|read'
+        """.ReplaceLineEndings("\n"))
+    {
+        Needs = subject.Kind.HasStaticPod ? [HostEtcd.ManifestQuery] : [EtcdUnit.UserQuery],
+    };
+
+    public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
+    {
+        const EtcdHostCheckKind Kind = EtcdHostCheckKind.DataAccess;
+        string directory = subject.Topology.DataDirectory;
+        if (answer.Value("data-access") is not "read")
+        {
+            return answer.Value("data-access") is null ? [Unknown(Kind, $"whether etcd can write to {directory}")] : [];
+        }
+
+        if (answer.Value("data-read-only") is { } mount)
+        {
+            CheckResult error = Error(
+                Kind, $"the file system {TerminalText.Line(mount)} of {directory} is read-only",
+                $"A disk error can cause that, so read dmesg first. If the disk is intact, mount it again on {subject.Member}:");
+            return [error with { Commands = [$"mount -o remount,rw {PosixShell.Word(mount)}"], Value = EtcdFindingId.DiskReadOnly }];
+        }
+
+        long? user = subject.Kind.HasStaticPod
+            ? EtcdPod.Parse(answer.Of(HostEtcd.ManifestQuery))?.User.Id
+            : answer.Of(EtcdUnit.UserQuery);
+
+        // A group or a mode for everybody may give the user access to files of others.
+        string[] owners =
+        [
+            .. answer.Rows("data-owner", 2).Where(row => row[0] != user?.ToString(CultureInfo.InvariantCulture) && IsPrivate(row[1]))
+                .Select(row => row[0]).Distinct(),
+        ];
+        if (user is null or 0 || owners.Length == 0)
+        {
+            return [Pass(Kind, $"the file system of {directory} is writable{(user is null ? "" : " for etcd's user")}")];
+        }
+
+        CheckResult wrong = Error(
+            Kind, $"etcd runs as user {user}, but files in {directory} belong to user {TerminalText.Line(string.Join(" and ", owners))}",
+            $"On {subject.Member}, give the data to etcd's user:");
+        return [wrong with { Commands = [$"chown -hR {user} {PosixShell.Word(directory + "/")}"], Value = EtcdFindingId.DataOwnerWrong }];
+
+        static bool IsPrivate(string mode) => mode.EndsWith("00", StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,99 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Host;
+using static EtcdHa.Core.Transport.Shell.PosixShell;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>The packet filter on a member's host, and the commands that open a port in it.</summary>
+/// <param name="Tool">firewalld, ufw, iptables or nftables; null if the host has no rule that drops or rejects incoming packets.</param>
+/// <param name="Chains">For nftables, the input chains that drop or reject packets, as <c>FAMILY TABLE CHAIN</c>.</param>
+internal sealed partial record HostFirewall(string Address, string? Tool, IReadOnlyList<string> Chains)
+{
+    public static HostQuery Query { get; } = new("""
+        PATH=$PATH:/usr/sbin:/sbin
+        if command -v firewall-cmd >/dev/null && systemctl is-active -q firewalld; then echo 'firewall|firewalld'; exit 0; fi
+        if command -v ufw >/dev/null && LC_ALL=C ufw status 2>/dev/null | grep -q '^Status: active'; then echo 'firewall|ufw'; exit 0; fi
+        for tool in iptables ip6tables; do
+            if command -v $tool >/dev/null && $tool -S INPUT 2>/dev/null | grep -qE ' (DROP|REJECT)'; then echo "firewall|$tool"; fi
+        done
+        if command -v nft >/dev/null; then
+            nft -t list ruleset 2>/dev/null | grep -E '^table |^\s*chain |hook input|drop|reject' | head -n 2000 | sed 's/^\s*/nft|/'
+        fi
+        """.ReplaceLineEndings("\n"))
+    {
+        Needs = [AddressCheck.Addresses],
+    };
+
+    /// <summary>Returns null if the host does not have the member's address, which explains a failed connection by itself.</summary>
+    public static HostFirewall? Of(EtcdMember member, HostAnswer answer)
+    {
+        if (!answer.Of(AddressCheck.Addresses).Contains(IPAddress.Parse(member.Address)))
+        {
+            return null;
+        }
+
+        string iptables = member.Address.Contains(':', StringComparison.Ordinal) ? "ip6tables" : "iptables";
+        string[] chains = [.. InputChains(answer.Values("nft")).Distinct()];
+        string? tool = answer.Values("firewall").FirstOrDefault(name => name is "firewalld" or "ufw" || name == iptables);
+        return new(member.Address, tool ?? (chains.Length > 0 ? "nftables" : null), chains);
+    }
+
+    /// <summary>Returns what to do about ports that cannot be reached, and the commands for this host.</summary>
+    public (string Remedy, string[] Commands) Open(EtcdMember member, IReadOnlyList<int> ports)
+    {
+        string what = $"TCP {(ports.Count == 1 ? "port" : "ports")} {string.Join(" and ", ports)}";
+        string[] commands = [.. ports.SelectMany(Open)];
+        return Tool switch
+        {
+            null => ($"Open {what} to {member.Address} in the firewall or security group between the hosts, and check the outgoing rules "
+                + $"of the other hosts. No rule on {member} itself blocks incoming packets.", commands),
+            "firewalld" or "ufw" => ($"On {member}, open {what} in {Tool}:", commands),
+            _ => ($"On {member}, open {what} in {Tool}. Add the rule to the saved rules too, so that it survives a reboot:", commands),
+        };
+    }
+
+    // A reload of firewalld would remove the rules of the container runtime and of kube-proxy.
+    private IEnumerable<string> Open(int port) => Tool switch
+    {
+        null => [],
+        "firewalld" => [$"firewall-cmd --add-port={port}/tcp", $"firewall-cmd --permanent --add-port={port}/tcp"],
+        "ufw" => [$"ufw prepend allow proto tcp to {Word(Address)} port {port}"],
+        "nftables" => Chains.Select(chain => $"nft insert rule {chain} tcp dport {port} accept"),
+        _ => [$"{Tool} -I INPUT -p tcp --dport {port} -j ACCEPT"],
+    };
+
+    // A packet must pass every input chain. The names become a command, so only plain ones are taken.
+    private static IEnumerable<string> InputChains(IEnumerable<string> lines)
+    {
+        string? table = null;
+        string? chain = null;
+        bool isInput = false;
+        foreach (string line in lines)
+        {
+            if (line.StartsWith("table ", StringComparison.Ordinal))
+            {
+                table = Name().Match(line) is { Success: true } name ? name.Groups[1].Value : null;
+            }
+            else if (line.StartsWith("chain ", StringComparison.Ordinal))
+            {
+                chain = Name().Match(line) is { Success: true } name ? name.Groups[1].Value : null;
+                isInput = false;
+            }
+            else
+            {
+                isInput |= line.Contains("hook input", StringComparison.Ordinal);
+                if (isInput && table is not null && chain is not null && Blocks().IsMatch(line))
+                {
+                    yield return $"{table} {chain}";
+                }
+            }
+        }
+    }
+
+    [GeneratedRegex(@"\A\w+ (\w[\w-]{0,63}( \w[\w-]{0,63})?) \{")]
+    private static partial Regex Name();
+
+    [GeneratedRegex(@"\b(drop|reject)\b")]
+    private static partial Regex Blocks();
+}

@@ -1,0 +1,97 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Logs;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>What etcd, the kubelet and the kernel have logged on a host. A failed check is a cause only if this supports it.</summary>
+/// <param name="Log">etcd's last lines, oldest first.</param>
+/// <param name="RecentLog">Those of the last half minute.</param>
+/// <param name="KubeletLog">The kubelet's lines of the last minute.</param>
+internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLine[] Log, LogLine[] RecentLog, string[] KubeletLog)
+{
+    private const int RecentSeconds = 30;
+
+    private const string KernelScript = """
+        journalctl -k --since -10min --no-pager -q -o cat 2>/dev/null | grep -E 'Killed process [0-9]+ \(etcd\)' |
+            tail -n 1 | sed 's/^/oom|/'
+        """;
+
+    private const string KubeletScript = $"""
+        journalctl -u {MemberSteps.KubeletUnit} --since -1min -n 300 --no-pager -q -o cat 2>/dev/null |
+            cut -c1-2000 | sed 's/^/kubelet-log|/'
+        """;
+
+    // systemd's own lines about the unit say whether the OOM killer has ended etcd.
+    private static readonly string ServiceScript = $"""
+        journalctl -t etcd --since -10min -n 60 --no-pager -q -o cat 2>/dev/null | cut -c1-2000 | sed 's/^/service-log|/'
+        journalctl -t etcd --since -{RecentSeconds}s -n 200 --no-pager -q -o cat 2>/dev/null | cut -c1-2000 | sed 's/^/service-recent|/'
+        journalctl _PID=1 --since -2min --no-pager -q -o cat 2>/dev/null | grep -E '^[^ ]*etcd[^ ]*: .*(OOM killer|oom-kill)' |
+            tail -n 1 | sed 's/^/oom|/'
+        """;
+
+    /// <summary>The line that says that etcd was killed for lack of memory; null if there is none.</summary>
+    public string? OutOfMemory { get; private init; }
+
+    public bool IsRunning => Etcd.Own.Count > 0;
+
+    /// <summary>The messages that explain why etcd has exited or is failing; empty if there are none.</summary>
+    public string LastErrors => EtcdLog.LastErrors(Log, IsRunning);
+
+    /// <summary>Whether etcd has been asked to stop, rather than having failed (pkg/osutil/interrupt_unix.go).</summary>
+    public bool WasTerminated
+        => Log.Any(line => line.Text is "received signal; shutting down" or "received terminated signal, shutting down...");
+
+    public static HostQuery<HostSymptoms> Query(EtcdTopology topology, EtcdMember member)
+    {
+        HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
+        bool hasPod = HostKind.Of(topology).HasStaticPod;
+        HostQuery<EtcdUnit?> unit = hasPod ? new("", _ => null) : EtcdUnit.Query(etcd);
+        return new($"{KernelScript}\n{(hasPod ? KubeletScript : ServiceScript)}".ReplaceLineEndings("\n"), Read)
+        {
+            Needs = [etcd, unit, EtcdLog.Query(topology, member)],
+        };
+
+        HostSymptoms Read(HostAnswer answer)
+        {
+            string[] lines = [.. EtcdLog.Lines(answer)];
+            long now = uint.TryParse(answer.Value("log-time"), CultureInfo.InvariantCulture, out uint time) ? time : 0;
+            IEnumerable<string> recent = EtcdLog.Since(lines, DateTimeOffset.FromUnixTimeSeconds(now - RecentSeconds));
+            return new(
+                answer.Of(etcd), answer.Of(unit),
+                [.. EtcdLog.Parse(lines), .. answer.Values("service-log").Select(LogLine.Parse)],
+                [.. EtcdLog.Parse(recent), .. answer.Values("service-recent").Select(LogLine.Parse)],
+                answer.Values("kubelet-log"))
+            {
+                OutOfMemory = answer.Value("oom") is { } line ? TerminalText.Line(line) : null,
+            };
+        }
+    }
+
+    /// <summary>Returns why etcd has just rejected the certificate of a connection from one of the addresses; null if it has not.</summary>
+    /// <remarks>A port scan or a health check without a certificate is logged the same way, but with another error.</remarks>
+    public string? RejectionOf(IEnumerable<string> addresses)
+    {
+        LogLine? rejection = RecentLog.LastOrDefault(line => line.Text.StartsWith("rejected connection", StringComparison.Ordinal)
+            && !line.Text.Contains("client endpoint", StringComparison.Ordinal) && CertificateError().IsMatch(line.Text)
+            && addresses.Any(address => Regex.IsMatch(line.Text + line.Details, $@"[=""\[]{Regex.Escape(address)}\]?:\d")));
+        return rejection is null ? null : TerminalText.Line(rejection.Text);
+    }
+
+    /// <summary>Returns the kubelet's last error about pulling the etcd image or the sandbox image; null if there is none.</summary>
+    public string? PullError(string image) => KubeletJournal.PodErrors(KubeletLog).FirstOrDefault(
+        error => PullFailure().IsMatch(error)
+            && (error.Contains(image, StringComparison.Ordinal) || error.Contains("sandbox image", StringComparison.Ordinal)));
+
+    public bool KubeletLogs(string words) => KubeletLog.Any(line => line.Contains(words, StringComparison.OrdinalIgnoreCase));
+
+    [GeneratedRegex("(?<!remote error: )(x509: |tls: .* does not match|client certificate authentication failed)")]
+    private static partial Regex CertificateError();
+
+    [GeneratedRegex("ErrImage|ImagePullBackOff|failed to (pull|get sandbox image)|failed pulling", RegexOptions.IgnoreCase)]
+    private static partial Regex PullFailure();
+}

@@ -1,0 +1,87 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+
+namespace EtcdHa.Core.Cluster.Managers;
+
+/// <summary>What kubectl depends on besides etcd, on a control plane node with stacked etcd. EtcdHa only reads these files.</summary>
+/// <param name="Certificates">kubeadm's certificates other than etcd's, by name, such as <c>apiserver</c> or <c>admin.conf</c>.</param>
+internal sealed record KubeadmNode(HostApiServer ApiServer, IReadOnlyDictionary<string, CertificateDocument> Certificates)
+{
+    public const string Folder = "/etc/kubernetes";
+
+    public const string ApiServerName = "apiserver";
+
+    /// <summary>The kubelet renews this certificate itself, unless it is down until the certificate has expired.</summary>
+    public const string KubeletName = "kubelet.conf";
+
+    public const string KubeletPki = "/var/lib/kubelet/pki";
+
+    // Only the certificates leave the host. kubeadm upgrade copies etcd's data directory before it changes the manifest.
+    private const string Script = $$"""
+        for name in admin super-admin controller-manager scheduler kubelet; do
+            [ -f "{{Folder}}/$name.conf" ] || continue
+            while read -r field text; do
+                case $field in
+                    client-certificate-data:) printf 'kubeconfig-certificate|%s.conf|%s\n' "$name" "$text" ;;
+                    server:) printf 'kubeconfig-server|%s.conf|%s\n' "$name" "$text" ;;
+                    client-certificate:) printf 'kubeconfig-file|%s.conf\n' "$name" ;;
+                esac
+            done < "{{Folder}}/$name.conf"
+        done
+        for copy in {{Folder}}/tmp/kubeadm-backup-etcd-*/etcd/member/snap/db {{Folder}}/tmp/kubeadm-backup-etcd-*/member/snap/db; do
+            [ ! -f "$copy" ] || stat -c 'kubeadm-copy|%Y|%n' -- "$copy"
+        done
+        """;
+
+    /// <summary>kubeadm cannot renew these.</summary>
+    public static IReadOnlyList<string> CaNames { get; } = ["ca", "front-proxy-ca"];
+
+    /// <summary>The URL of the API server in the kubelet's kubeconfig; null if it is unknown.</summary>
+    public string? KubeletServer { get; init; }
+
+    /// <summary>The newest copy of etcd's database that kubeadm upgrade has left; null if there is none.</summary>
+    public (string Path, DateTimeOffset Time)? DatabaseCopy { get; init; }
+
+    /// <summary>Null if the API server was not queried, or if the query itself failed.</summary>
+    public bool? IsReady { get; init; }
+
+    /// <summary>Why the API server is not ready, or why that is unknown.</summary>
+    public string Problem { get; init; } = "";
+
+    public static HostQuery<KubeadmNode> Query(EtcdTopology topology)
+    {
+        var files = PlacedCertificate.Query(
+            topology.CertificatesDirectory, [.. CaNames, ApiServerName, "apiserver-kubelet-client", "front-proxy-client"]);
+        HostQuery<PlacedCertificate?> rotated = PlacedCertificate.Query(UnixPath.Join(KubeletPki, "kubelet-client-current.pem"));
+        return new(Script.ReplaceLineEndings("\n"), Read) { Needs = [HostApiServer.Query, files, rotated] };
+
+        KubeadmNode Read(HostAnswer answer)
+        {
+            IEnumerable<(string Name, CertificateDocument? Document)> all =
+            [
+                .. answer.Of(files).Select(file => (file.Key, file.Value.Document)),
+                .. answer.Rows("kubeconfig-certificate", 2).Where(row => Base64.IsValid(row[1])).Select(row => (
+                    TerminalText.Line(row[0]),
+                    CertificateDocument.TryRead(Encoding.UTF8.GetString(Convert.FromBase64String(row[1])), out _))),
+                (KubeletName, answer.Values("kubeconfig-file").Contains(KubeletName) ? answer.Of(rotated)?.Document : null),
+            ];
+            return new(
+                answer.Of(HostApiServer.Query),
+                all.Where(one => one.Document is not null).DistinctBy(one => one.Name).ToDictionary(one => one.Name, one => one.Document!))
+            {
+                KubeletServer = answer.Rows("kubeconfig-server", 2).FirstOrDefault(row => row[0] == KubeletName)?[1],
+                DatabaseCopy = answer.Rows("kubeadm-copy", 2).Select(ReadCopy).MaxBy(copy => copy?.Time),
+            };
+        }
+    }
+
+    public bool HasExpired(string name, DateTimeOffset now) => Certificates.GetValueOrDefault(name)?.NotAfter < now;
+
+    private static (string Path, DateTimeOffset Time)? ReadCopy(string[] row)
+        => uint.TryParse(row[0], CultureInfo.InvariantCulture, out uint time) ? (row[1], DateTimeOffset.FromUnixTimeSeconds(time)) : null;
+}

@@ -1,0 +1,100 @@
+using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Engine;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Core.Tests.Cluster.Checks;
+
+/// <summary>The causes that the lab cannot produce, because its hosts share one kernel and have neither firewalld nor ufw.</summary>
+[Integration]
+public sealed class CauseSearchTests
+{
+    private const string SwapError = """
+        E1231 10:00:00.000000 7 run.go:72] "command failed" err="failed to run Kubelet: running with swap on is not supported"
+        """;
+
+    private const string Killed = "Killed process 812 (etcd) total-vm:11738156kB, anon-rss:3913412kB";
+
+    [Theory]
+    [InlineData(SwapError, SwapEnabled)]
+    [InlineData("E1231 10:00:00.000000 7 run.go:72] \"command failed\" err=\"unknown flag: --network-plugin\"", KubeletDown)]
+    public async Task Swap_is_the_cause_only_if_the_kubelet_says_so(string log, EtcdFindingId expected)
+    {
+        await using TestCluster cluster = await InstalledAsync();
+        cluster.Host.Unit(active: "activating", sub: "auto-restart");
+        cluster.Host.Write("/run/swaps", "Filename Type Size Used Priority\n/swap.img file 2097148 0 -2\n");
+        cluster.Host.Around("mount --bind /run/swaps /proc/swaps");
+        cluster.Host.Journal("", log + "\n");
+
+        Assert.Equal(expected, Assert.Single((await SearchAsync(cluster)).Causes).Id);
+    }
+
+    [Theory]
+    [InlineData("Out of memory: " + Killed, "Add memory")]
+    [InlineData("Memory cgroup out of memory: " + Killed, "resources.limits.memory")]
+    public async Task The_remedy_for_a_lack_of_memory_depends_on_whose_limit_was_reached(string kernelLog, string remedy)
+    {
+        await using TestCluster cluster = await InstalledAsync();
+        cluster.Host.Install("journalctl", $"[ \"$1\" != -k ] || echo '{kernelLog}'");
+
+        HostCause cause = Assert.Single((await SearchAsync(cluster)).Causes);
+
+        Assert.Equal(OutOfMemory, cause.Id);
+        Assert.Equal(["infra0"], cause.Stops);
+        Wording.Mentions(cause.Remedy, remedy);
+    }
+
+    [Theory]
+    [InlineData("+10 minutes", false)]
+    [InlineData("-3 years", true)]
+    public async Task A_wrong_clock_stops_etcd_only_if_the_certificates_seem_invalid(string offset, bool stops)
+    {
+        await using TestCluster cluster = await InstalledAsync(3);
+        cluster.Host.Install("date", $"exec /usr/bin/date -d '{offset}' \"$@\"");
+
+        HostCause cause = Assert.Single((await SearchAsync(cluster)).Causes, found => found.Id == ClockWrong);
+
+        Assert.Equal(("infra0", stops), (cause.Member.Name, cause.Stops.Count > 0));
+    }
+
+    [Fact]
+    public async Task Without_a_cause_the_result_says_what_was_ruled_out()
+    {
+        await using TestCluster cluster = await InstalledAsync();
+
+        FoundCauses found = await SearchAsync(cluster);
+
+        Assert.Empty(found.Causes);
+        Assert.Contains("a stopped kubelet", found.Of(cluster.Member)!.RuledOut);
+    }
+
+    [Theory]
+    [InlineData("firewall-cmd", "", "firewall-cmd --permanent --add-port=2380/tcp")]
+    [InlineData("ufw", "Status: active", "ufw prepend allow proto tcp to 10.0.0.6 port 2380")]
+    public async Task A_port_is_opened_with_the_firewall_that_is_active(string program, string output, string command)
+    {
+        await using TestCluster cluster = await InstalledAsync();
+        cluster.Host.Install(program, $"echo '{output}'");
+
+        HostAnswer answer = await cluster.Host.Session.QueryAsync([HostFirewall.Query], TestContext.Current.CancellationToken);
+
+        Assert.Contains(command, HostFirewall.Of(cluster.Member, answer)!.Open(cluster.Member, [2380]).Commands);
+    }
+
+    // The hosts have their addresses and all files, but etcd does not run.
+    private static async Task<TestCluster> InstalledAsync(int members = 1)
+    {
+        TestCluster cluster = await TestCluster.CreateAsync(members);
+        cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
+        foreach (EtcdMember member in cluster.Topology.Members)
+        {
+            cluster[member.Name].Install("ip", $"echo '2: eth0    inet {member.Address}/24 scope global eth0'");
+        }
+
+        return cluster;
+    }
+
+    private static Task<FoundCauses> SearchAsync(TestCluster cluster)
+        => new CauseSearch(cluster.Topology, cluster.Hosts, TimeProvider.System)
+            .RunAsync([cluster.Member], [.. cluster.Topology.Members.Skip(1)], TestContext.Current.CancellationToken);
+}

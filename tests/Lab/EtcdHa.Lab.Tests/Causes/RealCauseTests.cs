@@ -1,0 +1,157 @@
+using EtcdHa.Lab.Tests.Lab;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Lab.Tests.Causes;
+
+/// <summary>After each fault on a node of kubeadm init, a new operator imports the cluster and follows the first finding.</summary>
+public sealed class RealCauseTests
+{
+    private const string Kill = "pkill -KILL -x etcd";
+
+    private readonly LabHost _node = LabEnvironment.Hosts(1)[0];
+
+    private int _operators;
+
+    [LabFact]
+    public void Kubectl_works_again_after_all_certificates_have_expired()
+    {
+        using RealLab lab = Init();
+        _node.Root("""
+            cd /root
+            { cat kubeadm-config.yaml; echo 'certificateValidityPeriod: 1s'; } > short.yaml
+            kubeadm certs renew all --config short.yaml
+            own=/var/lib/kubelet/pki/kubelet-client-current.pem
+            { openssl x509 -in $own -CA /etc/kubernetes/pki/ca.crt -CAkey /etc/kubernetes/pki/ca.key -days 0; openssl pkey -in $own; } > pem
+            cat pem > $own
+            sleep 2
+            pkill -KILL -x 'etcd|kube-apiserver'
+            systemctl restart kubelet
+            """);
+
+        Rescue(lab, CertificateExpired);
+
+        _node.Root("until kubectl --kubeconfig /etc/kubernetes/kubelet.conf get node $(hostname); do sleep 1; done");
+    }
+
+    [LabFact]
+    public void A_restore_warns_if_the_Kubernetes_CA_is_not_the_one_in_the_snapshot()
+    {
+        const string Preview = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Rollback -WhatIf";
+        using RealLab lab = Init();
+        using var folder = OperatorFolder.Import(lab.Folder, "");
+        folder.Succeed("T | Backup-EtcdCluster ./backups");
+        Assert.DoesNotContain(folder.Succeed(Preview).Warnings, IsAboutCa);
+
+        _node.Root("rm /etc/kubernetes/pki/ca.*; kubeadm init phase certs ca --config /root/kubeadm-config.yaml");
+
+        Assert.Contains(folder.Succeed(Preview).Warnings, IsAboutCa);
+
+        static bool IsAboutCa(string warning) => warning.Contains("The Kubernetes CA", StringComparison.Ordinal);
+    }
+
+    // The lab reaches the node at its own address, so the node starts with a second one.
+    [LabFact]
+    public void Kubectl_works_again_after_the_address_has_changed()
+    {
+        const string Old = "10.0.0.50";
+        using var lab = RealLab.Start();
+        string device = _node.Root($"ip -o address show to {_node.Address} | cut -d' ' -f2");
+        _node.Root($"ip address add {Old}/24 dev {device}");
+        (_node with { Address = Old }).KubeadmInitStacked();
+        _node.Kubectl($"--server https://{Old}:6443 create configmap kept");
+        _node.Root($"ip address delete {Old}/24 dev {device}; pkill -KILL -x 'etcd|kube-apiserver'");
+
+        Rescue(lab, AddressMissing, EtcdActionCondition.ChangedElsewhere);
+
+        Assert.DoesNotContain(Old, _node.Kubectl("get configmaps --all-namespaces -o yaml"), StringComparison.Ordinal);
+    }
+
+    [LabFact]
+    public void Kubectl_works_again_after_each_fault_of_the_runtime_and_the_manifest()
+    {
+        using RealLab lab = Init();
+
+        _node.Root($"systemctl stop containerd; {Kill}");
+        Rescue(lab, RuntimeDown);
+
+        _node.Root($"""
+            sed -i 's/SystemdCgroup = true/SystemdCgroup = false/' /etc/containerd/config.toml
+            systemctl restart containerd
+            pkill -KILL -x 'etcd|pause'
+            """);
+        Rescue(lab, CgroupDriverMismatch);
+
+        EditManifest("-e 's|etcd:3.5.30-0|etcd:3.5.30-9|'");
+        Rescue(lab, ImageNotPulled, byHand: () => EditManifest("-e 's|etcd:3.5.30-9|etcd:3.5.30-0|'"));
+
+        // The real threshold would take four minutes.
+        EditManifest($"-e '/listen-metrics-urls/s/127.0.0.1/{_node.Address}/' -e 's/failureThreshold: 24/failureThreshold: 1/'");
+        Rescue(lab, EtcdStoppedByKubelet);
+    }
+
+    [LabFact]
+    public void A_node_joins_after_the_closed_peer_port_has_been_opened()
+    {
+        LabHost joining = LabEnvironment.Hosts(2)[1];
+        using RealLab lab = Init();
+        _node.Root(CauseTests.Rule("iif != lo tcp dport 2380 drop"));
+        Assert.NotNull(Record.Exception(() => joining.KubeadmJoin(_node)));
+
+        using var folder = OperatorFolder.Import(lab.Folder, "");
+        EtcdFinding[] findings = [.. folder.Succeed("(Get-EtcdCluster ./etcd.yaml).Findings").As<EtcdFinding>()];
+        TestContext.Current.TestOutputHelper?.WriteLine(folder.Succeed("Get-EtcdCluster ./etcd.yaml | Out-String -Width 200").Text());
+        Assert.Equal((PortBlocked, _node.Name), (findings[0].Id, findings[0].Member));
+        ShellAdvice.Follow(findings[0].Actions[0].Description, [_node]);
+        EtcdAction removal = findings.SelectMany(finding => finding.Actions).First(action => action.Cmdlet == "Remove-EtcdMember");
+        Assert.Contains("run 'kubeadm reset' on that node, and join it again", removal.Description, StringComparison.Ordinal);
+        folder.Succeed(removal.Command);
+        joining.Root("kubeadm reset --force", timeoutSec: 240);
+        joining.KubeadmJoin(_node);
+
+        joining.Root("until kubectl --kubeconfig /etc/kubernetes/admin.conf get configmap kept; do sleep 2; done");
+        folder.Succeed("T | Import-EtcdCluster -Refresh -AcceptChanges");
+        Assert.Equal([true, true], folder.Succeed("(T | Test-EtcdClusterHealth -Wait).Healthy").As<bool>());
+    }
+
+    private RealLab Init()
+    {
+        var lab = RealLab.Start();
+        _node.KubeadmInitStacked();
+        _node.Kubectl("create configmap kept");
+        return lab;
+    }
+
+    private void EditManifest(string expressions)
+        => _node.Root($"sed {expressions} {MemberData.Manifest} > /root/etcd.yaml; mv /root/etcd.yaml {MemberData.Manifest}");
+
+    private void Rescue(RealLab lab, EtcdFindingId cause, EtcdActionCondition condition = EtcdActionCondition.None, Action? byHand = null)
+    {
+        using var folder = OperatorFolder.Import($"{lab.Folder}/{++_operators}", "");
+
+        // The kubelet needs some time to show the effect of a fault.
+        EtcdClusterStatus status = LabClock.Poll(120, ReadStatus, found => found.Findings[0].Id == cause);
+        string shown = Show();
+        Assert.True(status.Findings[0].Id == cause, shown);
+        EtcdAction step = status.Findings[0].Actions.First(action => action.Condition == condition);
+        byHand?.Invoke();
+        ShellAdvice.Follow(step.Description, [_node], timeoutSec: 320);
+        if (step.Description.Contains("Import-EtcdCluster -Refresh", StringComparison.Ordinal))
+        {
+            folder.Succeed("T | Import-EtcdCluster -Refresh -AcceptChanges");
+        }
+
+        _node.Root("until kubectl --kubeconfig /etc/kubernetes/admin.conf get configmap kept; do sleep 2; done", timeoutSec: 240);
+        Assert.True(IsRescued(LabClock.Poll(90, ReadStatus, IsRescued)), Show());
+
+        EtcdClusterStatus ReadStatus() => folder.Succeed("($shown = Get-EtcdCluster ./etcd.yaml)").As<EtcdClusterStatus>().Single();
+
+        string Show()
+        {
+            string text = folder.ImportWarnings + folder.Succeed("$shown | Out-String -Width 200").Text();
+            TestContext.Current.TestOutputHelper?.WriteLine(text);
+            return text;
+        }
+
+        static bool IsRescued(EtcdClusterStatus found) => found.Findings.All(f => !f.IsProblem || f.Id == NoFaultTolerance);
+    }
+}
