@@ -15,6 +15,8 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
 {
     private static readonly ExpectedFiles NoFiles = new(null, false, null, null, new Dictionary<string, StagedKey>());
 
+    private static readonly TimeSpan KubeletStartTime = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<string, string> _failures = new(StringComparer.Ordinal);
 
     /// <param name="suspects">The members that are not healthy. A member that is joining need not be in the topology.</param>
@@ -50,6 +52,18 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     }
 
     private async Task<CheckedHost?> CheckAsync(EtcdMember member, bool isSuspect, CancellationToken cancellationToken)
+    {
+        CheckedHost? first = await QueryAsync(member, isSuspect, cancellationToken);
+        if (first is not { HasKubeletJustFailed: true })
+        {
+            return first;
+        }
+
+        await Task.Delay(KubeletStartTime, clock, CancellationToken.None);
+        return await QueryAsync(member, isSuspect, cancellationToken);
+    }
+
+    private async Task<CheckedHost?> QueryAsync(EtcdMember member, bool isSuspect, CancellationToken cancellationToken)
     {
         try
         {
@@ -107,9 +121,9 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
 
         async Task<bool> StillRunsAsync(CheckedHost host)
         {
-            string tests = string.Concat(host.Symptoms.Etcd.Own.Select(etcd => $"[ -d /proc/{etcd.Id} ] || echo 'exited|'\n"));
+            string tests = string.Concat(host.Symptoms.Etcd.Own.Select(etcd => $"[ -d /proc/{etcd.Id} ] || echo 'etcd-exited|'\n"));
             return !links.Any(link => link.To == host && link.IsRefused && !link.IsOpen)
-                || (tests.Length > 0 && await TryAsync(host, new(tests, answer => answer)) is { } found && found.Value("exited") is null);
+                || (tests.Length > 0 && await TryAsync(host, new(tests, a => a)) is { } found && found.Value("etcd-exited") is null);
         }
 
         Task<HostAnswer?> TryAsync(CheckedHost host, HostQuery<HostAnswer> query)

@@ -7,6 +7,7 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingId;
 
@@ -40,6 +41,9 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
     public HostSymptoms Symptoms => field ??= answer.Of(HostSymptoms.Query(subject.Topology, Member));
 
     public string[] Addresses => [.. answer.Of(AddressCheck.Addresses).Where(IsRoutable).Select(address => address.ToString())];
+
+    /// <summary>Whether the kubelet runs, but perhaps only for the moment before its next failure.</summary>
+    public bool HasKubeletJustFailed => IsDown && Symptoms.Etcd.IsKubeletRunning && Symptoms.KubeletLogs("Failed with result");
 
     /// <summary>Whether etcd is meant to run here, and does not.</summary>
     private bool IsDown => isSuspect && !Symptoms.IsRunning && (Symptoms.Etcd.Manifest is not null || !subject.Kind.HasStaticPod);
@@ -227,9 +231,10 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
                 [.. unmask, "systemctl enable --now kubelet"]));
         }
 
-        // systemd's own lines only repeat that the kubelet has exited.
+        // systemd's own lines only repeat that the kubelet has exited, and earlier starts may have failed for another reason.
+        string[] own = [.. Symptoms.KubeletLog.Where(line => !line.Contains("kubelet.service", StringComparison.Ordinal))];
         string log = KubeletJournal.Excerpt(
-            string.Join('\n', Symptoms.KubeletLog.Where(line => !line.Contains("kubelet.service", StringComparison.Ordinal))));
+            own.LastOrDefault(line => LogLine.Parse(line).Level >= EtcdLogLevel.Error) ?? string.Join('\n', own));
         return Stopping(new(
             KubeletDown, Member, $"the kubelet keeps exiting, so etcd is not started{(log.Length > 0 ? $": {log}" : "")}",
             $"Correct the kubelet's configuration on {Member}. 'systemctl cat kubelet' lists its files.", []));

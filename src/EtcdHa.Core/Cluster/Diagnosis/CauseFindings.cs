@@ -47,7 +47,7 @@ internal sealed class CauseFindings(Advice advice)
         EtcdFindingSeverity severity = Facts.HasQuorum ? Warning : Critical;
         return
         [
-            .. Causes.Where(cause => cause.Stops.Count > 0).Select(cause => FindingOf(cause, severity)),
+            .. Causes.Where(cause => cause.Stops.Count > 0 && !FollowsFromExpiry(cause)).Select(cause => FindingOf(cause, severity)),
             .. Facts.OwnHosts.Where(host => Facts.Causes.Of(host.Member) is not null).SelectMany(host => OfDamage(host, severity)),
             .. findings.Where(finding => !IsRepeated(finding)).Select(WithCause),
             .. Causes.Where(cause => cause.Stops.Count == 0).Select(cause => FindingOf(cause, Warning)),
@@ -100,6 +100,10 @@ internal sealed class CauseFindings(Advice advice)
         yield return advice.Finding(DataDamaged, severity, host.Member.Name, evidence);
     }
 
+    // The expired certificate has its own finding, whose steps also start the kubelet.
+    private bool FollowsFromExpiry(HostCause cause) => cause.Id == KubeletDown && MemberNamed(cause.Member.Name) is { } member
+        && Facts.HostOf(member)?.Node?.HasExpired(KubeadmNode.KubeletName, Facts.Now) == true;
+
     private bool IsRepeated(EtcdFinding finding)
         => finding.Id is DiskSpaceLow or KubeletDown && Causes.Any(cause => cause.Id == finding.Id && cause.Member.Name == finding.Member);
 
@@ -150,14 +154,18 @@ internal sealed class CauseFindings(Advice advice)
         InspectedHost? host = MemberNamed(member.Name) is null ? null : Facts.HostOf(member);
         bool isDedicated = host is not null && Kind == HostKind.Dedicated;
         Proposal configure = Proposals.StartKubelet(member) with { Description = $"Configure and start the kubelet on {member}." };
+        if (Facts.Topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.Kubelet))
+        {
+            configure = configure.After($"Correct the kubelet's files on {member}, or remove Kubelet from 'unmanaged' in the topology file "
+                + "to let this command replace them. Then start the kubelet.");
+        }
+
         IEnumerable<Proposal> steps = cause.Id switch
         {
             AddressMissing when host is not null => OfAddress(cause, host),
             PortBlocked => [Proposals.Manual($"{byHand.Description}\netcd can take a minute to connect again.", member)],
             PortInUse when cause.Commands.Count > 0 => [byHand.If(ChangeIsUnwanted, "that program is not needed")],
 
-            // The renewal, which has its own finding, starts the kubelet.
-            KubeletDown when host?.Node?.HasExpired(KubeadmNode.KubeletName, Facts.Now) == true => [],
             KubeletDown or CgroupDriverMismatch when cause.Commands.Count == 0 && isDedicated => advice.FirstAllowed(configure, byHand),
             ImageNotPulled when isDedicated && MemberFindings.CanResetManifest(advice, host!) => [advice.Commands.InstallManifest(member)],
             PeerCertificateRejected when host is not null => advice.FirstAllowed(

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using EtcdHa.Core.Transport.Shell;
 using Org.BouncyCastle.Tls;
 
 namespace EtcdHa.Core.Cluster.Etcd;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Transport.Shell;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;

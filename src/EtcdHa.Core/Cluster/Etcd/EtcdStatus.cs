@@ -1,5 +1,4 @@
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Transport.Shell;
 using Etcdserverpb;
 using Google.Protobuf;
 

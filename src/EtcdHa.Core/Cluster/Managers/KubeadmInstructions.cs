@@ -106,7 +106,8 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     private string Renew(IReadOnlyList<EtcdMember> members) => Steps(
     [
         Step(
-            $"On {Names(members)}, renew all of kubeadm's certificates, and restart the control plane:",
+            $"On {Names(members)}, {(members.Count > 1 ? "one node at a time, " : "")}renew all of kubeadm's certificates, "
+                + "and restart the control plane:",
             ["kubeadm certs renew all", .. RestartControlPlane]),
         .. from member in members
            let node = facts.HostOf(member)?.Node

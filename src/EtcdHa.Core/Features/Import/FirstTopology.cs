@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;

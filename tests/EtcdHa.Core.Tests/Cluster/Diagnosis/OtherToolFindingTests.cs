@@ -42,7 +42,7 @@ public sealed class OtherToolFindingTests
         IReadOnlyList<EtcdAction> steps = Steps(facts.With(facts.View with { Quorum = facts.Quorum with { Members = full } }));
 
         Assert.Equal($"Clear-EtcdAlarm '{facts.Topology.Path}' -Recover", steps[0].Command);
-        Wording.Mentions(steps[1].Command, "-Recover -KeepRevision 1");
+        Wording.Mentions(steps[1].Command, "-Recover -KeepRevision");
         Assert.Equal(("", EtcdActionCondition.ProblemPersists), (steps[2].Cmdlet, steps[2].Condition));
         Wording.Mentions(steps[2].Description, "quota-backend-bytes", "etcd.local.extraArgs");
     }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Tests.Transport.Shell;

@@ -17,7 +17,7 @@ public sealed class CauseTests(OwnClusters clusters)
     private const string OwnDisk = """
         cp -a /var/lib/etcd /var/tmp/data
         mount -t tmpfs -o size=400m tmpfs /var/lib/etcd
-        cp -a /var/tmp/data/. /var/lib/etcd
+        cp -a --sparse=always /var/tmp/data/. /var/lib/etcd
         """;
 
     private const string RemoveOwnDisk = "umount --lazy /var/lib/etcd";
@@ -60,6 +60,7 @@ public sealed class CauseTests(OwnClusters clusters)
         Row("disk-full", OneStacked, [0], DiskSpaceLow, new($"{OwnDisk}\ncat /dev/zero > /var/lib/etcd/dump || :")
         {
             StopsEtcd = true,
+            Requests = "for try in $(seq 20); do sleep 0.5; head -c 100000 /dev/zero | ctl --dial-timeout=1s put large || :; done",
             ByHand = ("delete other large files", "rm /var/lib/etcd/dump"),
             CleanUp = RemoveOwnDisk,
         }),

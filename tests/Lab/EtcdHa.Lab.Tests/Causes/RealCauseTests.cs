@@ -27,6 +27,7 @@ public sealed class RealCauseTests
             pkill -KILL -x 'etcd|kube-apiserver'
             systemctl restart kubelet
             """);
+        AwaitKubeletLog("Failed with result");
 
         Rescue(lab, CertificateExpired);
 
@@ -74,18 +75,20 @@ public sealed class RealCauseTests
         _node.Root($"systemctl stop containerd; {Kill}");
         Rescue(lab, RuntimeDown);
 
-        _node.Root($"""
+        // With cgroup v1, as in the lab, the mismatch does not stop etcd.
+        _node.Root("""
             sed -i 's/SystemdCgroup = true/SystemdCgroup = false/' /etc/containerd/config.toml
             systemctl restart containerd
-            pkill -KILL -x 'etcd|pause'
             """);
         Rescue(lab, CgroupDriverMismatch);
 
         EditManifest("-e 's|etcd:3.5.30-0|etcd:3.5.30-9|'");
+        AwaitKubeletLog("ErrImagePull");
         Rescue(lab, ImageNotPulled, byHand: () => EditManifest("-e 's|etcd:3.5.30-9|etcd:3.5.30-0|'"));
 
         // The real threshold would take four minutes.
         EditManifest($"-e '/listen-metrics-urls/s/127.0.0.1/{_node.Address}/' -e 's/failureThreshold: 24/failureThreshold: 1/'");
+        _node.Root("until grep -q 'received signal' /var/log/pods/*_etcd-*/etcd/1.log; do sleep 1; done", timeoutSec: 240);
         Rescue(lab, EtcdStoppedByKubelet);
     }
 
@@ -121,18 +124,18 @@ public sealed class RealCauseTests
         return lab;
     }
 
+    private void AwaitKubeletLog(string words)
+        => _node.Root($"until journalctl -u kubelet | grep -q '{words}'; do sleep 1; done", timeoutSec: 240);
+
     private void EditManifest(string expressions)
         => _node.Root($"sed {expressions} {MemberData.Manifest} > /root/etcd.yaml; mv /root/etcd.yaml {MemberData.Manifest}");
 
     private void Rescue(RealLab lab, EtcdFindingId cause, EtcdActionCondition condition = EtcdActionCondition.None, Action? byHand = null)
     {
         using var folder = OperatorFolder.Import($"{lab.Folder}/{++_operators}", "");
-
-        // The kubelet needs some time to show the effect of a fault.
-        EtcdClusterStatus status = LabClock.Poll(120, ReadStatus, found => found.Findings[0].Id == cause);
-        string shown = Show();
-        Assert.True(status.Findings[0].Id == cause, shown);
-        EtcdAction step = status.Findings[0].Actions.First(action => action.Condition == condition);
+        EtcdFinding first = ReadStatus().Findings.First(finding => finding.Id != NoFaultTolerance);
+        Assert.True(first.Id == cause, Show());
+        EtcdAction step = first.Actions.First(action => action.Condition == condition);
         byHand?.Invoke();
         ShellAdvice.Follow(step.Description, [_node], timeoutSec: 320);
         if (step.Description.Contains("Import-EtcdCluster -Refresh", StringComparison.Ordinal))

@@ -9,6 +9,9 @@ internal sealed record HostFault(string Script)
     /// <summary>Whether etcd is stopped during the script, as during a reboot.</summary>
     public bool StopsEtcd { get; init; }
 
+    /// <summary>What clients do afterwards. See <see cref="MemberData.Ctl"/>.</summary>
+    public string? Requests { get; init; }
+
     /// <summary>An nftables match for packets that the network between the hosts drops. The operator can remove that rule.</summary>
     public string? DroppedBetweenHosts { get; init; }
 
@@ -28,6 +31,11 @@ internal sealed record HostFault(string Script)
         else
         {
             Parallel.ForEach(hosts, host => host.Root(Script));
+        }
+
+        if (Requests is not null)
+        {
+            hosts[0].Ctl(Requests);
         }
 
         return new InjectedFault(() => Parallel.ForEach(hosts, host => host.TryRoot(CleanUp)));

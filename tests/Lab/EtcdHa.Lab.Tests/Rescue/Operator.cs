@@ -49,6 +49,11 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
     public ErrorRecord? Perform(AdvisedStep step, EtcdTopology topology)
     {
         transcript.Add($"The operator chooses: {step}");
+        if (step.Says("remove Kubelet from 'unmanaged'"))
+        {
+            _folder.Succeed("(Get-Content ./etcd.yaml) -notmatch '^unmanaged:|^ *- Kubelet$' | Set-Content ./etcd.yaml");
+        }
+
         if (step.Action.Command.Length > 0)
         {
             return Run(FillPlaceholders(step, topology));
