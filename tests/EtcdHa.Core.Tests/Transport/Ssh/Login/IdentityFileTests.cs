@@ -195,7 +195,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         EtcdSshAuthenticationException error =
             await AssertRefusedAsync(new SshNetConnector(), sshd.With(key), "SshIdentityFilePermissionsTooOpen");
 
-        Assert.Contains("chmod 600 " + key, error.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains($"chmod 600 '{key}'", error.RecommendedAction, StringComparison.Ordinal);
     }
 
     [Theory]
