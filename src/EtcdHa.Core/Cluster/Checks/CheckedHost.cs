@@ -187,8 +187,9 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
     private HostCause? OfDataAccess()
         => Failed(EtcdHostCheckKind.DataAccess) is { Value: EtcdFindingId id } failed ? Of(id, failed, stops: isSuspect) : null;
 
-    // Containers outlive their runtime, so a running etcd has another problem.
-    private HostCause? OfRuntime() => Failed(EtcdHostCheckKind.ContainerRuntime) is { } failed && (IsDown || failed.Commands.Count > 0)
+    // Containers outlive their runtime, so a running etcd has another problem. A running kubelet may use a runtime that the check lacks.
+    private HostCause? OfRuntime() => Failed(EtcdHostCheckKind.ContainerRuntime) is { } failed
+        && (failed.Commands.Count > 0 || (IsDown && (!Symptoms.Etcd.IsKubeletRunning || Symptoms.KubeletLogs("code = Unavailable"))))
         ? Of(RuntimeDown, failed, IsDown)
         : null;
 
@@ -232,7 +233,7 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
         }
 
         // systemd's own lines only repeat that the kubelet has exited, and earlier starts may have failed for another reason.
-        string[] own = [.. Symptoms.KubeletLog.Where(line => !line.Contains("kubelet.service", StringComparison.Ordinal))];
+        string[] own = [.. Symptoms.KubeletLog.Where(line => line.Split(' ')[0] is not ("kubelet.service:" or "Started" or "Stopped"))];
         string log = KubeletJournal.Excerpt(
             own.LastOrDefault(line => LogLine.Parse(line).Level >= EtcdLogLevel.Error) ?? string.Join('\n', own));
         return Stopping(new(

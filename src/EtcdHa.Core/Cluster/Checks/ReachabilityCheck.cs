@@ -36,7 +36,7 @@ internal static class ReachabilityCheck
             "test a connection", HostQuery.Join([Script(endpoints)], mayFail: true), TimeSpan.FromSeconds(30), cancellationToken);
         IEnumerable<ReachableEndpoint> closed = endpoints.Select(e => new ReachableEndpoint(e.Member, e.Port, IsListening: false));
         if (Evaluate(output.ThrowIfFailed().Answer, from, closed)
-            .FirstOrDefault(result => result.Severity == EtcdCheckSeverity.Error) is { } failure)
+            .FirstOrDefault(result => result.Severity >= EtcdCheckSeverity.Warning) is { } failure)
         {
             throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{failure.Finding}. {failure.Remedy}")
             {
@@ -51,6 +51,7 @@ internal static class ReachabilityCheck
     public static IEnumerable<CheckResult> Evaluate(RemoteAnswer answer, EtcdMember from, IEnumerable<ReachableEndpoint> endpoints)
     {
         ILookup<string, string[]> answers = answer.Rows("reach", 3).ToLookup(f => f[0]);
+
         // A host that is too slow to connect to itself says nothing about the network.
         bool isSlow = answer.Rows("reach-self", 2).Any(row => row[0] is "124" or "143");
         return endpoints.Select(e => Of(answers[e.Name].FirstOrDefault(row => !isSlow || !IsTimeout(row[1], row[2])), from, e) with

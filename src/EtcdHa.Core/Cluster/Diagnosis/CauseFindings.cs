@@ -157,7 +157,7 @@ internal sealed class CauseFindings(Advice advice)
         if (Facts.Topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.Kubelet))
         {
             configure = configure.After($"Correct the kubelet's files on {member}, or remove Kubelet from 'unmanaged' in the topology file "
-                + "to let this command replace them. Then start the kubelet.");
+                + "to let EtcdHa replace them.");
         }
 
         IEnumerable<Proposal> steps = cause.Id switch

@@ -169,7 +169,8 @@ internal sealed class MemberRecovery(
             ];
 
             // A member that did not report its status before may already have had the alarm.
-            bool wereAlarmsKnown = before.Quorum.Members.Any(m => m.Health is { Version: not null, StatusError.Length: 0 });
+            bool wereAlarmsKnown = before.Quorum.Members
+                .Any(m => m.Health is { StatusError.Length: 0 } and ({ Healthy: true } or { Version: not null }));
             string raised = isOldManifest || !wereAlarmsKnown ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
             if (raised.Length > 0)
             {

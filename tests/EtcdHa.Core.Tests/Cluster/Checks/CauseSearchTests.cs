@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Engine;
@@ -7,13 +8,15 @@ namespace EtcdHa.Core.Tests.Cluster.Checks;
 
 /// <summary>The causes that the lab cannot produce, because its hosts share one kernel and have neither firewalld nor ufw.</summary>
 [Integration]
-public sealed class CauseSearchTests
+public sealed class CauseSearchTests : IDisposable
 {
     private const string SwapError = """
         E1231 10:00:00.000000 7 run.go:72] "command failed" err="failed to run Kubelet: running with swap on is not supported"
         """;
 
     private const string Killed = "Killed process 812 (etcd) total-vm:11738156kB, anon-rss:3913412kB";
+
+    private readonly Socket _runtime = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 
     [Theory]
     [InlineData(SwapError, SwapEnabled)]
@@ -81,8 +84,10 @@ public sealed class CauseSearchTests
         Assert.Contains(command, HostFirewall.Of(cluster.Member, answer)!.Open(cluster.Member, [2380]).Commands);
     }
 
+    public void Dispose() => _runtime.Dispose();
+
     // The hosts have their addresses and all files, but etcd does not run.
-    private static async Task<TestCluster> InstalledAsync(int members = 1)
+    private async Task<TestCluster> InstalledAsync(int members = 1)
     {
         TestCluster cluster = await TestCluster.CreateAsync(members);
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
@@ -91,6 +96,16 @@ public sealed class CauseSearchTests
             cluster[member.Name].Install("ip", $"echo '2: eth0    inet {member.Address}/24 scope global eth0'");
         }
 
+        Directory.CreateDirectory(cluster.Host["/run/crio"]);
+        _runtime.Bind(new UnixDomainSocketEndPoint(cluster.Host["/run/crio/crio.sock"]));
+        cluster.Host.Install("systemctl", $"""
+            [ "$1" = show ] || exit 0
+            while [ "$1" != -- ]; do shift; done
+            while shift && [ $# -gt 0 ]; do
+                if [ "$1" = kubelet.service ]; then cat {cluster.Host.Root}/unit; else echo LoadState=not-found; fi
+                [ $# = 1 ] || echo
+            done
+            """);
         return cluster;
     }
 

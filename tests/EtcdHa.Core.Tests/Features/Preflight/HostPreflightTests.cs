@@ -35,6 +35,7 @@ public sealed class HostPreflightTests : PreflightTest
                     EtcdHostCheckKind.CgroupDriver,
                     EtcdHostCheckKind.SandboxImage,
                     EtcdHostCheckKind.Summary,
+                    EtcdHostCheckKind.DataAccess,
                 ]),
             rows.Select(r => r.Check).Distinct().Order());
         Assert.All(rows, r => Assert.Equal((TestHost.HostName, "infra0"), (r.HostName, r.Member.Name)));

@@ -21,10 +21,13 @@ internal sealed partial record AdvisedStep(EtcdAction Action)
 
     public bool AsksForNewHosts => Says("set up new hosts for ");
 
+    public bool AsksToManageKubelet => Says("remove Kubelet from 'unmanaged'");
+
     public bool HasShellCommands => ShellAdvice.CommandsIn(Action.Description).Length > 0;
 
     /// <summary>False for a step such as "Check the network", which the operator only reads.</summary>
-    public bool CanBePerformed => Action.Command.Length > 0 || HasShellCommands || QuotedCommand is not null || AsksForNewHosts;
+    public bool CanBePerformed
+        => Action.Command.Length > 0 || HasShellCommands || QuotedCommand is not null || AsksForNewHosts || AsksToManageKubelet;
 
     /// <summary>The shell command in a sentence such as "Run 'systemctl start etcd' on the host"; null if there is none.</summary>
     public string? QuotedCommand => FirstGroup(RunOnHost());

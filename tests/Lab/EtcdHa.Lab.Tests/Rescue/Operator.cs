@@ -49,9 +49,10 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
     public ErrorRecord? Perform(AdvisedStep step, EtcdTopology topology)
     {
         transcript.Add($"The operator chooses: {step}");
-        if (step.Says("remove Kubelet from 'unmanaged'"))
+        if (step.AsksToManageKubelet)
         {
             _folder.Succeed("(Get-Content ./etcd.yaml) -notmatch '^unmanaged:|^ *- Kubelet$' | Set-Content ./etcd.yaml");
+            return Run(step.Action.Description.Split("Then run: ")[1]);
         }
 
         if (step.Action.Command.Length > 0)
