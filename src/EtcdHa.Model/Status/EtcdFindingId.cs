@@ -129,6 +129,12 @@ public enum EtcdFindingId
     /// <summary>The kubelet keeps stopping etcd, for example because a probe fails.</summary>
     EtcdStoppedByKubelet,
 
+    /// <summary>The kubelet cannot parse etcd's manifest, etcd rejects one of its flags, or its data directory is in no volume.</summary>
+    ManifestInvalid,
+
+    /// <summary>The kubelet cannot start etcd's pod, for a reason that has no finding of its own.</summary>
+    PodNotStarted,
+
     /// <summary>The manifest folder has a second file that defines the etcd pod.</summary>
     DuplicateManifest,
 

@@ -65,7 +65,8 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
         [
             .. ((HostCause?[])[OfAddress(), OfDisk(), OfDataAccess(), OfRuntime(), OfDriver(), OfSwap(), OfPort()]).OfType<HostCause>(),
         ];
-        return found.Any(cause => cause.Stops.Count > 0) || (OfKubelet() ?? OfImage() ?? OfMemory()) is not { } last
+        return found.Any(cause => cause.Stops.Count > 0)
+            || (OfKubelet() ?? OfManifest() ?? OfImage() ?? OfMemory() ?? OfPod()) is not { } last
             ? found
             : [last, .. found];
     }
@@ -82,16 +83,17 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
     public HostCause? OfTermination()
     {
         HostEtcd etcd = Symptoms.Etcd;
-        bool hasFailed = Symptoms.Log.Any(line => line.Level == EtcdLogLevel.Fatal);
-        if (!isSuspect || etcd is not { Manifest: { } manifest, IsKubeletRunning: true } || !Symptoms.WasTerminated || hasFailed)
+        if (etcd is not { Manifest: { } manifest, IsKubeletRunning: true } || Symptoms.Log.Any(line => line.Level == EtcdLogLevel.Fatal))
         {
             return null;
         }
 
+        // Such an etcd is healthy for minutes between two restarts.
         string metrics = etcd.NextStart?["listen-metrics-urls"] ?? "";
-        bool isProbeLocal = manifest.Contains("host: 127.0.0.1", StringComparison.Ordinal);
         MemberUrl[] urls = [.. EtcdUrls.Parse(metrics)];
-        if (isProbeLocal && urls.Length > 0 && !urls.Any(url => url.Host is "127.0.0.1" or "0.0.0.0" or "::" or "localhost"))
+        bool isProbeLocal = urls.Length > 0 && manifest.Contains("host: 127.0.0.1", StringComparison.Ordinal)
+            && (manifest.Contains($"port: {urls[0].Port}", StringComparison.OrdinalIgnoreCase) || Symptoms.WasTerminated);
+        if (isProbeLocal && !urls.Any(url => url.Host is "127.0.0.1" or "0.0.0.0" or "::" or "localhost"))
         {
             string local = (urls[0] with { Host = "127.0.0.1" }).ToString();
             return Stopping(new(
@@ -102,7 +104,7 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
         }
 
         // A restart by hand also ends with this signal, so only the kubelet's log shows that it happens again and again.
-        if (!Symptoms.KubeletLogs("CrashLoopBackOff") || Symptoms.IsRunning)
+        if (!IsDown || !Symptoms.WasTerminated || !Symptoms.KubeletLogs("CrashLoopBackOff"))
         {
             return null;
         }
@@ -205,7 +207,7 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
             : null;
     }
 
-    private HostCause? OfPort() => IsDown && Failed(EtcdHostCheckKind.Port) is { } failed
+    private HostCause? OfPort() => (IsDown || Symptoms.Etcd.IsDisplaced) && Failed(EtcdHostCheckKind.Port) is { } failed
         ? Of(PortInUse, failed.Commands.Count == 0 ? failed : failed with { Remedy = $"Stop it on {Member}:" }, stops: true)
         : null;
 
@@ -219,9 +221,14 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
         UnitState unit = answer.State.Units[MemberSteps.KubeletUnit];
         if (KubeletInUse.MissingFile(answer) is { } file)
         {
-            return Stopping(new(
-                KubeletDown, Member, $"the kubelet is not configured: {TerminalText.Line(file)} does not exist",
-                $"Copy that file to {Member} from another node or from a backup, and start the kubelet.", []));
+            string missing = $"the kubelet is not configured: {TerminalText.Line(file)} does not exist";
+            string copy = $"Copy that file to {Member} from another node or from a backup, and start the kubelet.";
+            return Stopping(subject.Kind == HostKind.KubernetesNode && file == "/var/lib/kubelet/config.yaml"
+                ? new(
+                    KubeletDown, Member, missing,
+                    $"{copy} Or create it on {Member} with kubeadm's defaults, which include the DNS address:",
+                    [$"kubeadm init phase kubelet-start --node-name {PosixShell.Word(Member.Name)}"])
+                : new(KubeletDown, Member, missing, copy, []));
         }
 
         if (unit.ActiveState == "inactive")
@@ -241,6 +248,39 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
             $"Correct the kubelet's configuration on {Member}. 'systemctl cat kubelet' lists its files.", []));
     }
 
+    private HostCause? OfManifest()
+    {
+        string path = MemberSteps.ManifestPath;
+        if (!IsDown || Symptoms.Etcd is not { Manifest: { } manifest } etcd || !subject.Kind.HasStaticPod)
+        {
+            return null;
+        }
+
+        if (etcd.NextStart is null)
+        {
+            string? line = Symptoms.KubeletLog.LastOrDefault(text => text.Contains(path, StringComparison.Ordinal));
+            return Stopping(new(
+                ManifestInvalid, Member, $"{path} is not a valid manifest{(line is null ? "" : $": {KubeletJournal.Excerpt(line)}")}",
+                $"Correct {path} on {Member}. Do not leave a copy in that folder.", []));
+        }
+
+        // The log may be from before the manifest was corrected.
+        return Symptoms.RejectedFlag is ({ Length: > 0 } flag, var error) && manifest.Contains(flag, StringComparison.Ordinal)
+            ? Stopping(new(
+                ManifestInvalid, Member, $"etcd rejects a flag: {error}",
+                $"Correct or remove that flag in {path} on {Member}, and in the extraArgs that it comes from.", []))
+            : null;
+    }
+
+    // After a crash, the kubelet only repeats that it is backing off.
+    private HostCause? OfPod()
+        => IsDown && Symptoms.PodErrors.LastOrDefault() is { } error && !Symptoms.Log.Any(line => line.Level == EtcdLogLevel.Fatal)
+            && !error.Contains("CrashLoopBackOff", StringComparison.Ordinal)
+            ? Stopping(new(
+                PodNotStarted, Member, $"the kubelet cannot start etcd's pod: {error}",
+                $"Remove the reason for that error on {Member}. The kubelet keeps trying.", []))
+            : null;
+
     private HostCause? OfImage()
     {
         string? image = ManifestDifference.ImageOf(Symptoms.Etcd.Manifest ?? "");
@@ -249,10 +289,11 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
             return null;
         }
 
+        string place = error.Contains(image, StringComparison.Ordinal) ? MemberSteps.ManifestPath : "the runtime's configuration";
         return Stopping(new(
             ImageNotPulled, Member, $"the kubelet cannot pull an image for etcd: {error}",
-            $"Check the name of the image in {MemberSteps.ManifestPath} on {Member}, and the host's access to the registry. Without a "
-                + "registry, export the image on another host, and import it with 'ctr -n k8s.io images import'.",
+            $"On {Member}, check the name of the image in {place}, and the host's access to the registry. Without a registry, export "
+                + "the image on another host, and import it with 'ctr -n k8s.io images import'.",
             []));
     }
 

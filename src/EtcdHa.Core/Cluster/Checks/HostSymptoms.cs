@@ -37,6 +37,9 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
     /// <summary>The line that says that etcd was killed for lack of memory; null if there is none.</summary>
     public string? OutOfMemory { get; private init; }
 
+    /// <inheritdoc cref="EtcdLog.RejectedFlag"/>
+    public (string Flag, string Error)? RejectedFlag { get; private init; }
+
     public bool IsRunning => Etcd.Own.Count > 0;
 
     /// <summary>The messages that explain why etcd has exited or is failing; empty if there are none.</summary>
@@ -45,6 +48,9 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
     /// <summary>Whether etcd has been asked to stop, rather than having failed (pkg/osutil/interrupt_unix.go).</summary>
     public bool WasTerminated
         => Log.Any(line => line.Text is "received signal; shutting down" or "received terminated signal, shutting down...");
+
+    /// <summary>Why the kubelet could not start etcd's pod, oldest first.</summary>
+    public IEnumerable<string> PodErrors => KubeletJournal.PodErrors(KubeletLog.Where(line => EtcdPodName().IsMatch(line)));
 
     public static HostQuery<HostSymptoms> Query(EtcdTopology topology, EtcdMember member)
     {
@@ -67,6 +73,7 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
                 [.. EtcdLog.Parse(recent), .. answer.Values("service-recent").Select(LogLine.Parse)],
                 answer.Values("kubelet-log"))
             {
+                RejectedFlag = EtcdLog.RejectedFlag(lines),
                 OutOfMemory = answer.Value("oom") is { } line ? TerminalText.Line(line) : null,
             };
         }
@@ -83,7 +90,7 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
     }
 
     /// <summary>Returns the kubelet's last error about pulling the etcd image or the sandbox image; null if there is none.</summary>
-    public string? PullError(string image) => KubeletJournal.PodErrors(KubeletLog).FirstOrDefault(
+    public string? PullError(string image) => PodErrors.FirstOrDefault(
         error => PullFailure().IsMatch(error)
             && (error.Contains(image, StringComparison.Ordinal) || error.Contains("sandbox image", StringComparison.Ordinal)));
 
@@ -94,4 +101,7 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
 
     [GeneratedRegex("ErrImage|ImagePullBackOff|failed to (pull|get sandbox image)|failed pulling", RegexOptions.IgnoreCase)]
     private static partial Regex PullFailure();
+
+    [GeneratedRegex("[/\"]etcd-[a-z0-9]")]
+    private static partial Regex EtcdPodName();
 }

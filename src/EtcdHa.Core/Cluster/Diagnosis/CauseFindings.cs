@@ -4,6 +4,9 @@ using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
@@ -21,7 +24,7 @@ internal sealed class CauseFindings(Advice advice)
     // Removing a cause starts etcd, so it waits while that would be unsafe. The member's own finding then has the steps.
     private HostCause[] Causes => field ??=
     [
-        .. Facts.OwnHosts.SelectMany(OfOtherManifests).Concat(Facts.Causes.Causes)
+        .. Facts.OwnHosts.SelectMany(host => OfOtherManifests(host).Concat(OfVolume(host))).Concat(Facts.Causes.Causes)
             .Where(cause => cause.Id is PortBlocked or ClockWrong || cause.Stops.Count == 0 || MayStart(cause.Member))
             .Select(cause => cause with { Stops = [.. cause.Stops.Where(name => MemberNamed(name) is not { } m || MayStart(m))] }),
     ];
@@ -57,6 +60,7 @@ internal sealed class CauseFindings(Advice advice)
     private EtcdMember? MemberNamed(string? name) => Facts.Topology.Members.FirstOrDefault(member => member.Name == name);
 
     private bool MayStart(EtcdMember member) => MemberNamed(member.Name) is null || HasNeverServed
+        || (Facts.HostOf(member) is { Etcd.IsDisplaced: true } && !Facts.HoldsLostData(member))
         || (!Facts.HoldsLostData(member) && Facts.StatusOf(member).State
             is EtcdMemberState.Down or EtcdMemberState.Unknown or EtcdMemberState.StartFailed or EtcdMemberState.CatchingUp
             or EtcdMemberState.NotStarted or EtcdMemberState.Healthy);
@@ -71,6 +75,21 @@ internal sealed class CauseFindings(Advice advice)
         {
             Stops = host.Etcd is { HasExited: true, IsKubeletRunning: true } ? [host.Member.Name] : [],
         };
+
+    // Such an etcd starts an empty cluster that looks healthy.
+    private IEnumerable<HostCause> OfVolume(InspectedHost host)
+    {
+        if (host.Etcd.NextStart?["data-dir"] is { } directory && !PodVolumes.IsOnHost(directory))
+        {
+            yield return new(
+                ManifestInvalid, host.Member,
+                $"etcd's data directory is {TerminalText.Line(directory)}, so etcd ignores {Facts.Topology.DataDirectory}, and loses all "
+                    + "writes at each restart",
+                $"In {MemberSteps.ManifestPath} on {host.Member}, set --data-dir to the mountPath of the data volume. The volume's "
+                    + "hostPath selects the directory on the host.",
+                []);
+        }
+    }
 
     // The steps depend on the other members and on the backups, so they stay with the findings about the member and the quorum.
     private IEnumerable<EtcdFinding> OfDamage(InspectedHost host, EtcdFindingSeverity severity)
@@ -105,7 +124,14 @@ internal sealed class CauseFindings(Advice advice)
         && Facts.HostOf(member)?.Node?.HasExpired(KubeadmNode.KubeletName, Facts.Now) == true;
 
     private bool IsRepeated(EtcdFinding finding)
-        => finding.Id is DiskSpaceLow or KubeletDown && Causes.Any(cause => cause.Id == finding.Id && cause.Member.Name == finding.Member);
+        => Causes.Where(cause => cause.Member.Name == finding.Member).Any(cause => finding.Id switch
+        {
+            DiskSpaceLow or KubeletDown => cause.Id == finding.Id,
+
+            // That finding would take the other etcd for the member.
+            MemberDataUnavailable => cause.Id == PortInUse && Facts.HostOf(cause.Member) is { Etcd.IsDisplaced: true },
+            _ => false,
+        });
 
     private EtcdFinding WithCause(EtcdFinding finding) => finding.Id switch
     {
@@ -167,13 +193,16 @@ internal sealed class CauseFindings(Advice advice)
             PortInUse when cause.Commands.Count > 0 => [byHand.If(ChangeIsUnwanted, "that program is not needed")],
 
             KubeletDown or CgroupDriverMismatch when cause.Commands.Count == 0 && isDedicated => advice.FirstAllowed(configure, byHand),
-            ImageNotPulled when isDedicated && MemberFindings.CanResetManifest(advice, host!) => [advice.Commands.InstallManifest(member)],
+            ImageNotPulled or ManifestInvalid or PodNotStarted when isDedicated && MemberFindings.CanResetManifest(advice, host!)
+                => [advice.Commands.InstallManifest(member)],
             PeerCertificateRejected when host is not null => advice.FirstAllowed(
                 Proposals.ReplaceCa(member).When(isDedicated && Facts.TrustsStagedCa(host) == false),
                 Proposals.OnMembers(
                     $"Issue new certificates for {member}.", "Update-EtcdCertificate", new(ClusterOperation.RenewCertificates, [member]))
                     .When(isDedicated && Facts.Staged.HasCaKey),
-                Kind == HostKind.KubernetesNode ? Proposals.Manual(new KubeadmInstructions(Facts).ReissuePeer(member), member) : byHand),
+                Kind == HostKind.KubernetesNode
+                    ? Proposals.Manual(new KubeadmInstructions(Facts).Reissue(member, [KubeadmCertificates.PeerName]), member)
+                    : byHand),
             _ => [byHand],
         };
         return advice.Finding(cause.Id, severity, member.Name, cause.Evidence, steps);

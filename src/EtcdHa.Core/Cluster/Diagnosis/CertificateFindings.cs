@@ -73,11 +73,15 @@ internal static class CertificateFindings
             {
                 Description = $"Install the files of {host.Member} again. etcd keeps its data.",
             };
+            string[] leaves = [.. problems.Select(p => p.Name).Intersect(KubeadmCertificates.LeafNames)];
+            HostKind kind = HostKind.Of(advice.Facts.Topology);
+            Proposal reissue = Proposals.Manual(new KubeadmInstructions(advice.Facts).Reissue(host.Member, leaves), host.Member)
+                .When(kind == HostKind.KubernetesNode && problems.All(p => leaves.Contains(p.Name)));
             yield return advice.Finding(
                 CertificateInvalid, Warning, host.Member.Name,
                 $"etcd cannot start with its certificate files ({string.Join("; ", problems.Select(p => p.Text))})",
                 advice.FirstAllowed(
-                    renew.When(canRenew), install,
+                    reissue, renew.When(canRenew), install.When(kind == HostKind.Dedicated),
                     Proposals.Manual($"Restore the certificate files of {host.Member} from a backup.", host.Member)));
         }
     }

@@ -96,12 +96,17 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             $"kubeadm init phase etcd local{config}");
     }
 
-    /// <summary>Returns how to replace a peer certificate. A renewal would keep its wrong SANs.</summary>
-    public string ReissuePeer(EtcdMember member) => Step(
-        $"On {member}, issue a new peer certificate. etcd/ca.crt and etcd/ca.key must be the same as on the other nodes:",
-        WriteConfig(member, member.Address),
-        Shell($"cd {Word(facts.Topology.CertificatesDirectory)}/etcd && mv peer.crt peer.crt.old && mv peer.key peer.key.old"),
-        $"kubeadm init phase certs etcd-peer --config {CertificateConfig}");
+    /// <summary>Returns how to replace certificates with new keys. A renewal needs the old files, and keeps their SANs.</summary>
+    public string Reissue(EtcdMember member, IReadOnlyList<string> names) => Step(
+        $"On {member}, issue {string.Join(" and ", names)} again. etcd/ca.crt and etcd/ca.key must be the cluster's:",
+        [
+            WriteConfig(member, member.Address),
+            Shell($"cd {Word(facts.Topology.CertificatesDirectory)} && "
+                + $"for file in {string.Join(' ', names.Select(name => $"{name}.crt {name}.key"))}; "
+                + "do [ ! -e $file ] || mv $file $file.old; done"),
+            .. names.Select(name => $"kubeadm init phase certs {name.Replace('/', '-')} --config {CertificateConfig}"),
+            "systemctl restart kubelet",
+        ]);
 
     private string Renew(IReadOnlyList<EtcdMember> members) => Steps(
     [
@@ -119,7 +124,9 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
                    + $"rm -f {KubeadmNode.KubeletPki}/kubelet-client-current.pem"),
                $"kubeadm init phase kubeconfig kubelet --node-name {Word(member.Name)} --control-plane-endpoint {endpoint} "
                    + $"--kubernetes-version {Word(facts.Topology.KubernetesVersion)}",
-               "systemctl restart kubelet"),
+               "systemctl restart kubelet",
+               $"timeout 300 {Shell($"until [ -e {KubeadmNode.KubeletPki}/kubelet-client-current.pem ]; do sleep 2; done")}",
+               "kubeadm init phase kubelet-finalize all"),
         $"Then copy {KubeadmNode.Folder}/admin.conf to ~/.kube/config wherever you use it.",
     ]);
 

@@ -17,7 +17,10 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     : ClusterImporter(context, new(context, etcd, ObservedHost.DiscoverAsync))
 {
     private static readonly EtcdError[] HostIsDown =
-        [EtcdError.SshConnectTimeout, EtcdError.SshHostUnreachable, EtcdError.SshUnreachableFromJumpHost, EtcdError.EtcdNotRunning];
+    [
+        EtcdError.SshConnectTimeout, EtcdError.SshHostUnreachable, EtcdError.SshUnreachableFromJumpHost, EtcdError.EtcdNotRunning,
+        EtcdError.EtcdManifestInvalid,
+    ];
 
     /// <summary>The Kubernetes version to put in the topology; null to derive it from the manifests.</summary>
     public string? KubernetesVersion { get; init; }

@@ -321,8 +321,16 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     private static ObservedHost OfStaticPod(HostSession session, InspectedHost host, HostAnswer answer)
     {
         string? name = host.Etcd.NextStart?["name"];
-        host = host with { Etcd = host.Etcd with { Own = [.. host.Etcd.All.OrderBy(p => p.Settings["name"] != name).Take(1)] } };
-        EtcdCommandLine settings = host.Etcd.Settings ?? throw NotRunning(session);
+
+        // The distribution's own etcd service may have the member's name and ports, but it has no TLS.
+        IEnumerable<EtcdProcess> candidates =
+            host.Etcd.All.Where(p => p.Container.Length > 0 || HasTls(p.Settings) || !HasTls(host.Etcd.NextStart));
+        host = host with { Etcd = host.Etcd with { Own = [.. candidates.OrderBy(p => p.Settings["name"] != name).Take(1)] } };
+        EtcdCommandLine settings = host.Etcd.Settings
+            ?? throw new EtcdHostException(EtcdError.EtcdManifestInvalid, session.HostName, MemberSteps.ManifestPath)
+            {
+                Subject = session.HostName,
+            };
         string? evidence = answer.Value("etcd-servers") is { } servers && servers.Split(',').Any(IsLoopback)
             ? "--etcd-servers=" + servers
             : host.Etcd.Kubeconfig ?? answer.Value("control-plane");
@@ -386,6 +394,9 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     private static EtcdHostException NotRunning(HostSession session)
         => new(EtcdError.EtcdNotRunning, session.HostName, MemberSteps.ManifestPath) { Subject = session.HostName };
+
+    private static bool HasTls(EtcdCommandLine? settings)
+        => settings?[EtcdUrls.ListenClientFlag]?.Contains("https:", StringComparison.Ordinal) == true;
 
     private static bool IsLoopback(string url) => MemberUrl.Parse(url)?.Host is "127.0.0.1" or "::1" or "localhost";
 }

@@ -48,12 +48,28 @@ public sealed class CauseTests(OwnClusters clusters)
             StopsEtcd = true,
             CleanUp = "systemctl stop other-server",
         }),
+        Row("etcd-of-the-distribution", OneStacked, [0], PortInUse, new($"""
+            cp /proc/$(pgrep -x etcd)/exe /var/tmp/etcd
+            mv {MemberData.Manifest} /var/tmp
+            while pgrep -x etcd; do sleep 0.1; done
+            systemd-run --unit=etcd -E ETCD_NAME=infra0 -E ETCD_DATA_DIR=/var/lib/etcd/default /var/tmp/etcd
+            until curl -s http://localhost:2379/health; do sleep 0.1; done
+            mv /var/tmp/etcd.yaml {MemberData.Manifest}
+            """)
+        {
+            CleanUp = "systemctl stop etcd",
+        }),
 
         Row("kubelet-stopped", OneStacked, [0], KubeletDown, new($"systemctl stop kubelet; {Kill}")),
         Row("kubelet-crashing", Guide, [1], KubeletDown, new(
             $"sed -i /^kind:/d {DropIns}/kubelet.conf; systemctl restart kubelet; {Kill}")),
         Row("kubelet-not-configured", Guide, [2], KubeletDown, new(
             $"rm {DropIns}/20-etcd-service-manager.conf; systemctl daemon-reload; systemctl restart kubelet; {Kill}")),
+        Row("removed-flag", OneStacked, [0], ManifestInvalid, new("sed -i 's/^    - etcd$/&\\n    - --removed=true/' /var/tmp/etcd.yaml")
+        {
+            StopsEtcd = true,
+            ByHand = ("remove that flag", $"sed -i /--removed=/d {MemberData.Manifest}"),
+        }),
         Row("second-manifest", OneStacked, [0], DuplicateManifest, new(
             $"sed 's/--data-dir=/--removed-flag=/' {MemberData.Manifest} > {MemberData.Manifest}.bak")),
 

@@ -32,6 +32,7 @@ public sealed class RealCauseTests
         Rescue(lab, CertificateExpired);
 
         _node.Root("until kubectl --kubeconfig /etc/kubernetes/kubelet.conf get node $(hostname); do sleep 1; done");
+        _node.Root("grep kubelet-client-current.pem /etc/kubernetes/kubelet.conf");
     }
 
     [LabFact]
@@ -90,6 +91,34 @@ public sealed class RealCauseTests
         EditManifest($"-e '/listen-metrics-urls/s/127.0.0.1/{_node.Address}/' -e 's/failureThreshold: 24/failureThreshold: 1/'");
         _node.Root("until grep -q 'received signal' /var/log/pods/*_etcd-*/etcd/1.log; do sleep 1; done", timeoutSec: 240);
         Rescue(lab, EtcdStoppedByKubelet);
+    }
+
+    [LabFact]
+    public void Kubectl_works_again_after_each_fault_of_a_file()
+    {
+        using RealLab lab = Init();
+        using var earlier = OperatorFolder.Import(lab.Folder + "/earlier", "");
+
+        _node.Root($"rm /var/lib/kubelet/config.yaml; systemctl restart kubelet; {Kill}");
+        Rescue(lab, KubeletDown);
+
+        _node.Root($": > /etc/kubernetes/pki/etcd/peer.key; {Kill}");
+        Rescue(lab, CertificateInvalid);
+
+        EditManifest("-e 's|--data-dir=/var/lib/etcd|&-from-backup|'");
+        Assert.Contains(ManifestInvalid, Findings());
+
+        EditManifest("-e 's|etcd-from-backup|etcd|' -e 's|^    - etcd$|  - - etcd|'");
+        _node.Root($"systemctl restart kubelet; {Kill}; while pgrep -x etcd; do sleep 1; done");
+        Assert.Equal(ManifestInvalid, Findings()[0]);
+        Assert.Equal("EtcdManifestInvalid", earlier.ErrorOf($"Import-EtcdCluster {OperatorFolder.SshTarget(_node)} -StagingPath ./new"));
+
+        _node.Root("echo 'KUBELET_EXTRA_ARGS=--resolv-conf=/missing' > /etc/default/kubelet; systemctl restart kubelet");
+        EditManifest("-e 's|^  - - etcd$|    - etcd|'");
+        AwaitKubeletLog("Error syncing pod.*/missing.*etcd-");
+        Rescue(lab, PodNotStarted, byHand: () => _node.Root("rm /etc/default/kubelet; systemctl restart kubelet"));
+
+        EtcdFindingId[] Findings() => [.. earlier.Succeed("(Get-EtcdCluster ./etcd.yaml).Findings.Id").As<EtcdFindingId>()];
     }
 
     [LabFact]
