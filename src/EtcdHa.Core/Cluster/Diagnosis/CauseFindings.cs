@@ -65,7 +65,7 @@ internal sealed class CauseFindings(Advice advice)
             is EtcdMemberState.Down or EtcdMemberState.Unknown or EtcdMemberState.StartFailed or EtcdMemberState.CatchingUp
             or EtcdMemberState.NotStarted or EtcdMemberState.Healthy);
 
-    private IEnumerable<HostCause> OfOtherManifests(InspectedHost host) =>
+    private static IEnumerable<HostCause> OfOtherManifests(InspectedHost host) =>
         from path in host.OtherEtcdManifests.Take(5)
         let result = ManifestCheck.OfOtherEtcd(host.Member, path)
 
@@ -106,7 +106,7 @@ internal sealed class CauseFindings(Advice advice)
                 CultureInfo.InvariantCulture,
                 $"the write-ahead log is damaged, but the database is readable at revision {position.Revision}"),
             (true, null) => "the write-ahead log is damaged",
-            _ => "etcd cannot open its database",
+            _ => $"etcd cannot open its database (etcd's log: {errors})",
         };
         if (host.Node?.DatabaseCopy is var (path, time) && !Facts.HasQuorum)
         {

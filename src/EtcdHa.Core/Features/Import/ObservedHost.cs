@@ -322,9 +322,9 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     {
         string? name = host.Etcd.NextStart?["name"];
 
-        // The distribution's own etcd service may have the member's name and ports, but it has no TLS.
-        IEnumerable<EtcdProcess> candidates =
-            host.Etcd.All.Where(p => p.Container.Length > 0 || HasTls(p.Settings) || !HasTls(host.Etcd.NextStart));
+        // The distribution's own etcd service may have the member's name and ports, but it has other data and no TLS.
+        IEnumerable<EtcdProcess> candidates = host.Etcd.All
+            .Where(p => p.Container.Length > 0 || HasTls(p.Settings) || p.Settings["data-dir"] == host.Etcd.NextStart?["data-dir"]);
         host = host with { Etcd = host.Etcd with { Own = [.. candidates.OrderBy(p => p.Settings["name"] != name).Take(1)] } };
         EtcdCommandLine settings = host.Etcd.Settings
             ?? throw new EtcdHostException(EtcdError.EtcdManifestInvalid, session.HostName, MemberSteps.ManifestPath)
@@ -395,8 +395,8 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     private static EtcdHostException NotRunning(HostSession session)
         => new(EtcdError.EtcdNotRunning, session.HostName, MemberSteps.ManifestPath) { Subject = session.HostName };
 
-    private static bool HasTls(EtcdCommandLine? settings)
-        => settings?[EtcdUrls.ListenClientFlag]?.Contains("https:", StringComparison.Ordinal) == true;
+    private static bool HasTls(EtcdCommandLine settings)
+        => settings[EtcdUrls.ListenClientFlag]?.Contains("https:", StringComparison.Ordinal) == true;
 
     private static bool IsLoopback(string url) => MemberUrl.Parse(url)?.Host is "127.0.0.1" or "::1" or "localhost";
 }

@@ -52,12 +52,12 @@ public sealed class CauseTests(OwnClusters clusters)
             cp /proc/$(pgrep -x etcd)/exe /var/tmp/etcd
             mv {MemberData.Manifest} /var/tmp
             while pgrep -x etcd; do sleep 0.1; done
-            systemd-run --unit=etcd -E ETCD_NAME=infra0 -E ETCD_DATA_DIR=/var/lib/etcd/default /var/tmp/etcd
+            systemd-run --unit=etcd-server -E ETCD_NAME=infra0 -E ETCD_DATA_DIR=/var/lib/etcd/default /var/tmp/etcd
             until curl -s http://localhost:2379/health; do sleep 0.1; done
             mv /var/tmp/etcd.yaml {MemberData.Manifest}
             """)
         {
-            CleanUp = "systemctl stop etcd",
+            CleanUp = "systemctl stop etcd-server",
         }),
 
         Row("kubelet-stopped", OneStacked, [0], KubeletDown, new($"systemctl stop kubelet; {Kill}")),
