@@ -151,12 +151,11 @@ internal static class CertificateFindings
         return finding with { Runbook = Runbooks.For(CertificateInvalid, facts.Topology) };
     }
 
+    // On a node, the finding about the member's host already has a certificate that expires.
     public static IEnumerable<EtcdFinding> OfControlPlane(Advice advice) =>
         from host in advice.Facts.ControlPlane
         from certificate in host.Certificates
         from problem in certificate.Findings
-
-        // On a node, the finding about the member's host has this certificate too.
         where problem.State is not (EtcdCertificateState.Expired or EtcdCertificateState.Expiring)
             || !advice.Facts.OwnHosts.Any(own => own.Node is not null && own.HostName == certificate.HostName)
         select OfApiServer(advice, host.Host, certificate, problem.State, problem.Text);
