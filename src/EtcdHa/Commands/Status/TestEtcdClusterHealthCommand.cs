@@ -328,7 +328,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         bool isExplained = false;
         foreach (EtcdEndpointHealth row in rows.Where(row => !row.Healthy))
         {
-            if (watches.GetValueOrDefault(row.Topology!)?.CauseOf(row.Member!) is { } failure)
+            StartWatch? watch = watches.GetValueOrDefault(row.Topology!);
+            if ((watch?.FailureOf(row.Member!) ?? watch?.CauseOf(row.Member!)) is { } failure)
             {
                 errors.Write(failure, row.Member!, row.Member!.Name);
                 isExplained = true;
