@@ -15,12 +15,14 @@ internal sealed class AddressCheck : IHostCheck
         """,
         answer => [.. answer.Values("address").Where(a => IPAddress.TryParse(a, out _)).Select(IPAddress.Parse)]);
 
+    public static bool IsRoutable(IPAddress address) => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal;
+
     public HostQuery Query(CheckSubject subject) => Addresses;
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
         IPAddress[] own = answer.Of(Addresses);
-        string others = string.Join(", ", own.Where(a => !IPAddress.IsLoopback(a) && !a.IsIPv6LinkLocal).AsEnumerable());
+        string others = string.Join(", ", own.Where(IsRoutable));
         string desired = subject.Member.Address;
         yield return own.Length == 0 ? Unknown(EtcdHostCheckKind.Address, "its addresses")
             : own.Contains(IPAddress.Parse(desired)) ? Pass(EtcdHostCheckKind.Address, $"{desired} is one of the host's addresses")

@@ -88,7 +88,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     private async Task<Link[]> LinksAsync(CheckedHost[] all, CancellationToken cancellationToken)
     {
         // A host without its address cannot be reached for that reason.
-        CheckedHost[] present = [.. all.Where(host => HostFirewall.Of(host.Member, host.Answer) is not null)];
+        CheckedHost[] present = [.. all.Where(host => host.Firewall is not null)];
         Link[] links = [.. (await Task.WhenAll(present.Select(ConnectAsync))).SelectMany(found => found)];
 
         // An etcd that keeps crashing listens only for a moment. A refused connection after its exit is no sign of a firewall.
@@ -133,7 +133,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     private static ReachableEndpoint EndpointOf(CheckedHost host, int port)
     {
         bool isListening = ListeningSocket.Read(host.Answer).Any(s => s.ConflictsWith(IPAddress.Parse(host.Member.Address), port));
-        return new(host.Member, port, isListening) { Firewall = HostFirewall.Of(host.Member, host.Answer) };
+        return new(host.Member, port, isListening) { Firewall = host.Firewall };
     }
 
     // The members do not need each other's client port. It matters to a node that joins, and if etcd runs but does not answer.

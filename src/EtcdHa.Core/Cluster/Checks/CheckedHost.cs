@@ -1,4 +1,3 @@
-using System.Net;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
@@ -40,7 +39,11 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
 
     public HostSymptoms Symptoms => field ??= answer.Of(HostSymptoms.Query(subject.Topology, Member));
 
-    public string[] Addresses => [.. answer.Of(AddressCheck.Addresses).Where(IsRoutable).Select(address => address.ToString())];
+    /// <inheritdoc cref="HostFirewall.Of" path="/summary"/>
+    public HostFirewall? Firewall => field ??= HostFirewall.Of(Member, answer);
+
+    public string[] Addresses
+        => [.. answer.Of(AddressCheck.Addresses).Where(AddressCheck.IsRoutable).Select(address => address.ToString())];
 
     /// <summary>Whether the kubelet runs, but perhaps only for the moment before its next failure.</summary>
     public bool HasKubeletJustFailed => IsDown && Symptoms.Etcd.IsKubeletRunning && Symptoms.KubeletLogs("Failed with result");
@@ -83,7 +86,7 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
     public HostCause? OfTermination()
     {
         HostEtcd etcd = Symptoms.Etcd;
-        if (etcd is not { Manifest: { } manifest, IsKubeletRunning: true } || Symptoms.Log.Any(line => line.Level == EtcdLogLevel.Fatal))
+        if (etcd is not { Manifest: { } manifest, IsKubeletRunning: true } || Symptoms.HasFatalError)
         {
             return null;
         }
@@ -133,8 +136,6 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
 
     private static HostQuery<PlacedCertificate?> PeerCertificate(CheckSubject subject)
         => PlacedCertificate.Query(subject.Member.PathOf(subject.Topology, KubeadmCertificates.PeerName + ".crt"));
-
-    private static bool IsRoutable(IPAddress address) => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal;
 
     private CheckResult? Failed(EtcdHostCheckKind kind)
         => Array.Find(Results, result => result.Check == kind && result.Severity == EtcdCheckSeverity.Error);
@@ -274,7 +275,7 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
 
     // After a crash, the kubelet only repeats that it is backing off.
     private HostCause? OfPod()
-        => IsDown && Symptoms.PodErrors.LastOrDefault() is { } error && !Symptoms.Log.Any(line => line.Level == EtcdLogLevel.Fatal)
+        => IsDown && Symptoms.PodErrors.LastOrDefault() is { } error && !Symptoms.HasFatalError
             && !error.Contains("CrashLoopBackOff", StringComparison.Ordinal)
             ? Stopping(new(
                 PodNotStarted, Member, $"the kubelet cannot start etcd's pod: {error}",
@@ -299,7 +300,7 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
 
     private HostCause? OfMemory()
     {
-        if (!isSuspect || Symptoms.OutOfMemory is not { } line || Symptoms.Log.Any(entry => entry.Level == EtcdLogLevel.Fatal))
+        if (!isSuspect || Symptoms.OutOfMemory is not { } line || Symptoms.HasFatalError)
         {
             return null;
         }

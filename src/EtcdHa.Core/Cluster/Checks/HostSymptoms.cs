@@ -26,7 +26,7 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
             cut -c1-2000 | sed 's/^/kubelet-log|/'
         """;
 
-    // systemd's own lines about the unit say whether the OOM killer has ended etcd.
+    // systemd's own lines about the unit say whether the OOM killer has killed etcd.
     private static readonly string ServiceScript = $"""
         journalctl -t etcd --since -10min -n 60 --no-pager -q -o cat 2>/dev/null | cut -c1-2000 | sed 's/^/service-log|/'
         journalctl -t etcd --since -{RecentSeconds}s -n 200 --no-pager -q -o cat 2>/dev/null | cut -c1-2000 | sed 's/^/service-recent|/'
@@ -41,6 +41,8 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
     public (string Flag, string Error)? RejectedFlag { get; private init; }
 
     public bool IsRunning => Etcd.Own.Count > 0;
+
+    public bool HasFatalError => Log.Any(line => line.Level == EtcdLogLevel.Fatal);
 
     /// <summary>The messages that explain why etcd has exited or is failing; empty if there are none.</summary>
     public string LastErrors => EtcdLog.LastErrors(Log, IsRunning);

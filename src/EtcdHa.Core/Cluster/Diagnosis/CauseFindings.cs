@@ -60,10 +60,9 @@ internal sealed class CauseFindings(Advice advice)
     private EtcdMember? MemberNamed(string? name) => Facts.Topology.Members.FirstOrDefault(member => member.Name == name);
 
     private bool MayStart(EtcdMember member) => MemberNamed(member.Name) is null || HasNeverServed
-        || (Facts.HostOf(member) is { Etcd.IsDisplaced: true } && !Facts.HoldsLostData(member))
-        || (!Facts.HoldsLostData(member) && Facts.StatusOf(member).State
+        || (!Facts.HoldsLostData(member) && (Facts.HostOf(member) is { Etcd.IsDisplaced: true } || Facts.StatusOf(member).State
             is EtcdMemberState.Down or EtcdMemberState.Unknown or EtcdMemberState.StartFailed or EtcdMemberState.CatchingUp
-            or EtcdMemberState.NotStarted or EtcdMemberState.Healthy);
+            or EtcdMemberState.NotStarted or EtcdMemberState.Healthy));
 
     private static IEnumerable<HostCause> OfOtherManifests(InspectedHost host) =>
         from path in host.OtherEtcdManifests.Take(5)
