@@ -5956,7 +5956,7 @@
       <maml:para>With -Detailed, the cmdlet also compares each host's files with the topology, determines the pending changes, and compares the kubelet versions and image digests of the hosts. Pipe that result to Export-EtcdStatus -Format Html for a report.</maml:para>
       <maml:para>The Findings property has the results. Each finding has a stable Id, a Severity, the Evidence, a Runbook and its Actions. A command is recommended only if its preconditions hold. The NextSteps property lists the actions in order: use the first one whose Condition is true, and then run the cmdlet again.</maml:para>
       <maml:para>The cmdlet changes no host. If it finds that the cluster may have lost data, it notes that in the staging folder, so that the finding stays until you answer it.</maml:para>
-      <maml:para>The cmdlet queries etcd with the healthcheck-client certificate from the staging folder or from a member's host. Use -ThroughSsh if etcd's client port is not reachable from this computer, and -SkipHostCheck if you cannot log in to the hosts. If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the queries of other clusters. If a topology cannot be read, the cmdlet writes a non-terminating error.</maml:para>
+      <maml:para>The cmdlet queries etcd with the healthcheck-client certificate from the staging folder or from a member's host. It connects directly, and otherwise through an SSH tunnel. Use -SkipHostCheck if you cannot log in to the hosts. What does not answer within -Timeout is reported as unknown. A slow cluster does not delay the queries of other clusters. If a topology cannot be read, the cmdlet writes a non-terminating error.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -5989,7 +5989,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.</maml:para>
+            <maml:para>Connects to the members' etcd ports only through SSH, without trying them directly. Setting throughSsh in the topology has the same effect.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6011,14 +6011,14 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward the timeout.</maml:para>
+            <maml:para>How long to wait for the status of each cluster. Most of this time is for hosts and members that are connected but slow. A dead host costs at most a third of it, and 10 seconds by default. Specify a duration such as 90s or 5m, or a number of seconds. Time at a passphrase prompt counts toward the timeout.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
             <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>20 seconds, or 60 seconds with -Detailed</dev:defaultValue>
+          <dev:defaultValue>60 seconds</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterThrottleLimit</maml:name>
@@ -6133,7 +6133,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.</maml:para>
+            <maml:para>Connects to the members' etcd ports only through SSH, without trying them directly. Setting throughSsh in the topology has the same effect.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6144,14 +6144,14 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward the timeout.</maml:para>
+            <maml:para>How long to wait for the status of each cluster. Most of this time is for hosts and members that are connected but slow. A dead host costs at most a third of it, and 10 seconds by default. Specify a duration such as 90s or 5m, or a number of seconds. Time at a passphrase prompt counts toward the timeout.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
             <maml:name>TimeSpan</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>20 seconds, or 60 seconds with -Detailed</dev:defaultValue>
+          <dev:defaultValue>60 seconds</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterThrottleLimit</maml:name>
@@ -6267,7 +6267,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.</maml:para>
+          <maml:para>Connects to the members' etcd ports only through SSH, without trying them directly. Setting throughSsh in the topology has the same effect.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -6291,14 +6291,14 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Timeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward the timeout.</maml:para>
+          <maml:para>How long to wait for the status of each cluster. Most of this time is for hosts and members that are connected but slow. A dead host costs at most a third of it, and 10 seconds by default. Specify a duration such as 90s or 5m, or a number of seconds. Time at a passphrase prompt counts toward the timeout.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
           <maml:name>TimeSpan</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>20 seconds, or 60 seconds with -Detailed</dev:defaultValue>
+        <dev:defaultValue>60 seconds</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ClusterThrottleLimit</maml:name>
@@ -7416,6 +7416,18 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Timeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the hosts and members of each cluster. A dead host costs at most a third of this time, and 10 seconds by default. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>60 seconds</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -7525,6 +7537,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Timeout</maml:name>
+        <maml:description>
+          <maml:para>How long to wait for the hosts and members of each cluster. A dead host costs at most a third of this time, and 10 seconds by default. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>60 seconds</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -8294,6 +8318,18 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Timeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the hosts and members of each cluster. A dead host costs at most a third of this time, and 10 seconds by default. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>60 seconds</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -8403,6 +8439,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Timeout</maml:name>
+        <maml:description>
+          <maml:para>How long to wait for the hosts and members of each cluster. A dead host costs at most a third of this time, and 10 seconds by default. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>60 seconds</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -26248,7 +26296,7 @@
       <maml:para>To see the same columns as in 'etcdctl endpoint status', pipe the rows to Format-Table -View Status. That view shows the IDs, the Raft term and index, and the database size.</maml:para>
       <maml:para>The cmdlet works with every etcd 3 version. For etcd 3.6, each row also shows the database quota and the storage version. If an etcd version does not support alarms, the row shows no alarms.</maml:para>
       <maml:para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</maml:para>
-      <maml:para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login counts toward -ResponseTimeout. With -Wait, an SSH login that exceeds -ResponseTimeout is not aborted. The next health check attempt continues to wait for the same login.</maml:para>
+      <maml:para>The cmdlet connects directly. If a member does not answer that way, it uses an SSH tunnel to the member's host, and the From property names that host. Behind a jump host, the tunnel comes first. Use -From to test the connections from one host, such as a control plane host, to every member. No tunnel opens a listening port on the workstation.</maml:para>
       <maml:para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an older cluster, or that members were removed after the cluster was created.</maml:para>
       <maml:para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over from an older, larger cluster cannot elect a leader, so its row shows neither ID.</maml:para>
       <maml:para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader. The Role column shows how far the learner has caught up.</maml:para>
@@ -26299,7 +26347,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ResponseTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for one endpoint to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -26311,7 +26359,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.</maml:para>
+            <maml:para>Connects to each member's client port only through an SSH tunnel to the member's host, without trying it directly.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26495,7 +26543,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ResponseTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for one endpoint to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -26507,7 +26555,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.</maml:para>
+            <maml:para>Connects to each member's client port only through an SSH tunnel to the member's host, without trying it directly.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26693,7 +26741,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ResponseTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for one endpoint to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for one endpoint to respond. A slow SSH login does not count. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -26705,7 +26753,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.</maml:para>
+          <maml:para>Connects to each member's client port only through an SSH tunnel to the member's host, without trying it directly.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26889,9 +26937,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Wait for a cluster that is starting ----------</maml:title>
-        <dev:code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Timeout 300 -ThroughSsh</dev:code>
+        <dev:code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Timeout 300</dev:code>
         <dev:remarks>
-          <maml:para>Connects through SSH and waits until all members are healthy.</maml:para>
+          <maml:para>Waits until all members are healthy.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -27440,7 +27488,7 @@
       <maml:para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, cgroups, inotify limits, SELinux and AppArmor. The host name is checked too, because it becomes part of the etcd pod's name. Each host's clock is compared with the median time of all hosts. This comparison allows for the time that each host takes to respond.</maml:para>
       <maml:para>The software checks cover the kubelet and its version, the container runtime and its cgroup driver, the etcd image and the sandbox (pause) image. kubeadm is checked if the installation needs it.</maml:para>
       <maml:para>The resource checks cover etcd's client, peer and metrics ports, free disk space, free inodes and disk write latency. They also test that root has write access. In addition, the cmdlet reports existing etcd data with its member ID and cluster ID, existing certificates, and any files in the static pod manifest folder.</maml:para>
-      <maml:para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds.</maml:para>
+      <maml:para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds. The cmdlet also tests whether this computer can reach each client port, directly or through an SSH tunnel.</maml:para>
       <maml:para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest folder. The cmdlet does not pull images, install software or change any configuration.</maml:para>
       <maml:para>All hosts of one cluster are checked at the same time.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
@@ -29172,6 +29220,30 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
             <maml:para>Makes the cmdlet return one Boolean for all snapshots, instead of one result object per snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With -Boot, the value is $true only if the temporary etcd that is started from each snapshot also returns that snapshot's data.</maml:para>
@@ -29345,6 +29417,30 @@
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
             <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
@@ -29548,6 +29644,30 @@
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
           <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>

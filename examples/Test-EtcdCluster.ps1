@@ -29,7 +29,7 @@ $ErrorActionPreference = 'Stop'
 if (-not (Get-Command Import-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
 $topology = Import-EtcdTopology -Path $TopologyPath
 
-$health = $topology | Test-EtcdClusterHealth -StagingPath $StagingPath -ThroughSsh
+$health = $topology | Test-EtcdClusterHealth -StagingPath $StagingPath
 $health | Out-Host
 
 $limit = [DateTimeOffset]::UtcNow.AddDays($DaysLeft)

@@ -27,7 +27,7 @@ BeforeAll {
     Import-Module EtcdHa
     . $PSScriptRoot/BeEtcdConformant.ps1
     $staging = if ($StagingPath) { @{ StagingPath = $StagingPath } } else { @{} }
-    $quorum = (Get-EtcdCluster $Topology @staging -ThroughSsh -Timeout 30).Quorum
+    $quorum = (Get-EtcdCluster $Topology @staging).Quorum
     $health = Test-EtcdClusterHealth $Topology @staging -WarningAction SilentlyContinue
     $files = Test-EtcdMemberFiles $Topology @staging
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
@@ -16,6 +17,8 @@ namespace EtcdHa.Core.Engine;
 /// <param name="StagingPath">An absolute path. The folder need not exist.</param>
 internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath, ClusterHosts Hosts, IEtcdClusterClient Etcd)
 {
+    private readonly SshAccess? _ssh;
+
     public OperationSettings Settings { get; init; } = new();
 
     public RunEvents Events { get; init; } = RunEvents.Silent;
@@ -34,7 +37,14 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     }
 
     /// <summary>Opens SSH connections to hosts that are not members.</summary>
-    public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
+    public SshAccess Ssh
+    {
+        get => _ssh ?? throw new InvalidOperationException("This operation has no SSH access.");
+        init => _ssh = value;
+    }
+
+    /// <summary>Null if the operation has no <see cref="Ssh"/>.</summary>
+    public EtcdRoute? Route => _ssh?.Route;
 
     /// <summary>Null if the cluster guard has not run.</summary>
     public ClusterGuard? Guard => Hosts.Guard as ClusterGuard;
@@ -58,9 +68,9 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public Poll StartPoll(TimeSpan timeout) => new(Clock, timeout, Settings.PollInterval);
 
-    /// <summary>Queries every member, and inspects the hosts of <paramref name="hostsOf"/>.</summary>
+    /// <inheritdoc cref="ClusterObserver.ObservePatientlyAsync"/>
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
-        => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObserveAsync(hostsOf, cancellationToken);
+        => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObservePatientlyAsync(hostsOf, cancellationToken);
 
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>.</exception>
     public async Task<EtcdQuorum> ReadMemberListAsync(CancellationToken cancellationToken)

@@ -19,9 +19,10 @@ namespace EtcdHa.Core.Engine;
 internal sealed class ClusterFactsReader(
     EtcdTopology topology, string stagingPath, ClusterHosts hosts, IEtcdClusterClient etcd, TimeProvider clock)
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
-
     private readonly HostFactsReader _hostReader = new(topology, hosts, clock);
+
+    // The hosts that were connected, and whose inspection took longer than a dead host is waited for, or did not finish.
+    private readonly ConcurrentDictionary<EtcdMember, bool> _slow = new();
 
     /// <summary>The change that the command is about to make; null if the command changes nothing.</summary>
     public ChangeRequest? Request { get; init; }
@@ -31,8 +32,8 @@ internal sealed class ClusterFactsReader(
     /// <summary>The maximum number of hosts to inspect at the same time.</summary>
     public int ThrottleLimit { get; init; } = topology.Members.Count;
 
-    /// <summary>The clients for <see cref="FactParts.Peers"/>: the usual one, and one that connects through SSH.</summary>
-    public (EtcdClusterClient Usual, EtcdClusterClient Tunneled)? PeerClients { get; init; }
+    /// <summary>The client of a status, for <see cref="FactParts.Peers"/> and the second health check of slow members.</summary>
+    public EtcdClusterClient? StatusClient { get; init; }
 
     /// <summary>A query of a higher layer that runs in the same batch as the inspection of a member's host.</summary>
     public Func<EtcdMember, HostQuery>? ExtraQuery { get; init; }
@@ -45,7 +46,7 @@ internal sealed class ClusterFactsReader(
         Task<ClusterFacts> inspecting = InspectAsync(parts.HasFlag(FactParts.Hosts) ? members : [], parts, limit.Token);
         ClusterFacts facts = await WithHistoryAsync(await WithEtcdAsync(inspecting, parts, limit.Token), limit.Token);
         cancellationToken.ThrowIfCancellationRequested();
-        return facts;
+        return facts with { IsCutOff = limit.IsCancellationRequested };
     }
 
     /// <summary>Queries etcd again, and keeps what is known about the hosts and the staging folder.</summary>
@@ -97,26 +98,43 @@ internal sealed class ClusterFactsReader(
     {
         var found = new InspectedHost?[members.Count];
         var errors = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        ConcurrentBag<EtcdMember> timedOut = [];
         await Parallel.ForAsync(0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = ThrottleLimit }, async (i, _) =>
         {
+            EtcdMember member = members[i];
+            long start = clock.GetTimestamp();
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             limit.CancelAfter(Limits.Host);
             try
             {
                 limit.Token.ThrowIfCancellationRequested();
-                found[i] = await _hostReader.InspectAsync(members[i], parts, ExtraQuery?.Invoke(members[i]), limit.Token);
+                found[i] = await _hostReader.InspectAsync(
+                    member, parts, ExtraQuery?.Invoke(member), Request?.NeedsHost(member) == true, limit.Token);
+                _slow[member] = clock.GetElapsedTime(start) > Limits.SilentHost;
             }
-            catch (EtcdHaException e)
+            catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
             {
-                hosts.Remember(members[i], e);
-                errors[members[i].Name] = Describe(e, Limits.Host);
-            }
-            catch (OperationCanceledException e)
-            {
-                errors[members[i].Name] = Describe(e, Limits.Host);
+                errors[member.Name] = Describe(e, Limits.Host);
+                if (e is EtcdHaException error)
+                {
+                    hosts.Remember(member, error);
+                }
+
+                // A host that accepts no connection has been given up before the limit for a host.
+                _slow[member] = e is OperationCanceledException or EtcdTimeoutException or EtcdSshException { IsLoginSlow: true }
+                    || (e is EtcdSshException { Id: EtcdError.SshConnectTimeout } && clock.GetElapsedTime(start) > 2 * Limits.SilentHost);
+                if (_slow[member] || e is EtcdSshException { Id: EtcdError.SshNoAnswer or EtcdError.SshConnectTimeout })
+                {
+                    timedOut.Add(member);
+                }
             }
         });
-        return WithStagingFolder(found.OfType<InspectedHost>()) with { Parts = parts, HostErrors = errors };
+        return WithStagingFolder(found.OfType<InspectedHost>()) with
+        {
+            Parts = parts,
+            HostErrors = errors,
+            TimedOutHosts = [.. members.Intersect(timedOut)],
+        };
     }
 
     // Checks the members' health while the hosts are inspected.
@@ -125,10 +143,10 @@ internal sealed class ClusterFactsReader(
         using var optional = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<IReadOnlyList<EtcdMember>> forcing = Task.FromResult<IReadOnlyList<EtcdMember>>([]);
         Task<DateTimeOffset?> expiry = Task.FromResult<DateTimeOffset?>(null);
-        if (parts.HasFlag(FactParts.Peers) && PeerClients is var (client, _))
+        if (parts.HasFlag(FactParts.Peers) && StatusClient is { } client)
         {
             forcing = OrAsync(client.ForcingNewClusterAsync(topology, optional.Token), _ => []);
-            expiry = OrAsync(client.EarliestCertificateExpiryAsync(topology, optional.Token), _ => null);
+            expiry = OrAsync(client.EarliestPeerExpiryAsync(topology, optional.Token), _ => null);
         }
 
         ClusterFacts facts;
@@ -141,8 +159,7 @@ internal sealed class ClusterFactsReader(
             // The checks of the ports hang if a firewall drops traffic. Once the members have answered, they get only a little more time.
             optional.CancelAfter(Limits.Member / 4);
             facts = await inspecting;
-            Dictionary<string, HostEtcd> seen = facts.Hosts.ToDictionary(h => h.Member.Name, h => h.Etcd);
-            facts = facts.With(await new ClusterObserver(facts.Topology, etcd, hosts, clock).ViewOfAsync(rows, seen, cancellationToken));
+            facts = facts.With(await ViewOfAsync(facts, rows, parts, cancellationToken));
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
         {
@@ -152,7 +169,40 @@ internal sealed class ClusterFactsReader(
             facts = facts with { EtcdFailure = e as EtcdHaException };
         }
 
-        return facts with { ForcingNewCluster = await forcing, CertificateNotAfter = await expiry };
+        EtcdMember[] slowMembers = [.. facts.View.Answers.Where(row => row.IsSlow).Select(row => row.Member!)];
+        return facts with
+        {
+            ForcingNewCluster = await forcing,
+            CertificateNotAfter = await WithCaExpiryAsync(facts, await expiry),
+            SlowHosts = [.. facts.TimedOutHosts.Union(slowMembers).Where(member => _slow.GetValueOrDefault(member))],
+        };
+    }
+
+    // The second check begins after the inspections, because they compete with etcd for the host's processors.
+    private async Task<ClusterView> ViewOfAsync(
+        ClusterFacts facts, IReadOnlyList<EtcdEndpointHealth> rows, FactParts parts, CancellationToken cancellationToken)
+    {
+        if (StatusClient is not null && rows.Any(row => row.IsSlow))
+        {
+            rows = await StatusClient.CheckSlowAgainAsync(topology, rows, Limits.SlowMember, cancellationToken);
+        }
+
+        var observer = new ClusterObserver(facts.Topology, etcd, hosts, clock);
+        ClusterView view = await observer.ViewOfAsync(rows, facts.Hosts.ToDictionary(h => h.Member.Name, h => h.Etcd), cancellationToken);
+        return view.IsTooSlow && StatusClient is null && parts.HasFlag(FactParts.Quorum)
+            ? await observer.ObservePatientlyAsync([], cancellationToken)
+            : view;
+    }
+
+    // The CA alone says nothing about the members' certificates, which expire years earlier.
+    private async Task<DateTimeOffset?> WithCaExpiryAsync(ClusterFacts facts, DateTimeOffset? peers)
+    {
+        if (StatusClient is null || (peers is null && facts.Health.All(row => row.CertificateNotAfter is null)))
+        {
+            return null;
+        }
+
+        return new[] { peers, await OrAsync(StatusClient.CaExpiryAsync(topology, CancellationToken.None), _ => null) }.Min();
     }
 
     // Queries only the hosts on which etcd runs. A host that did not answer over SSH would cost a second timeout. A DNS
@@ -183,14 +233,10 @@ internal sealed class ClusterFactsReader(
         Task<FoundCauses> causes = parts.HasFlag(FactParts.Causes)
             ? new CauseReader(facts, hosts, clock).ReadAsync(Limits.Member, cancellationToken)
             : Task.FromResult(FoundCauses.None);
-        PeerLink[] links = [];
-        EtcdMember[] awaiting = [];
-        if (parts.HasFlag(FactParts.Peers) && PeerClients is var (_, tunneled))
-        {
-            var peers = new PeerChecks(facts, tunneled);
-            links = await peers.LinksAsync(cancellationToken);
-            awaiting = await peers.AwaitingFirstQuorumAsync(cancellationToken);
-        }
+        PeerLink[] links = parts.HasFlag(FactParts.Peers) && StatusClient is { } client
+            ? await new PeerChecks(facts, client, Limits.Member * 0.6).LinksAsync(cancellationToken)
+            : [];
+        EtcdMember[] awaiting = parts.HasFlag(FactParts.Peers) ? AwaitingFirstQuorum(facts) : [];
 
         return facts with
         {
@@ -199,6 +245,15 @@ internal sealed class ClusterFactsReader(
             Links = links,
             Causes = await causes,
         };
+    }
+
+    // etcd completes no handshake before its first quorum. A handshake that hangs on the member's own host rules out the network, and a
+    // prompt inspection rules out the load.
+    private static EtcdMember[] AwaitingFirstQuorum(ClusterFacts facts)
+    {
+        IEnumerable<EtcdMember> hanging = facts.Health.Where(row => row is { HasHandshakeTimedOut: true, From: not null })
+            .Select(row => row.Member).OfType<EtcdMember>();
+        return facts.AreHostsSkipped || facts.RespondingClusterId is not null ? [] : [.. hanging.Except(facts.SlowHosts)];
     }
 
     private async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
@@ -321,7 +376,7 @@ internal sealed class ClusterFactsReader(
         // it fails, for example on an unknown host key, etcd's API is tried.
         async Task<bool> IsAliveAsync(EtcdMember member)
         {
-            HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTimeout, cancellationToken);
+            HostEtcd? host = await hosts.QueryIfReachableAsync(member, HostEtcd.Query(topology, member), cancellationToken);
             await hosts.CloseAsync(member);
             if (host is not null)
             {

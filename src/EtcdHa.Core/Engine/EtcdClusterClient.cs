@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
@@ -16,11 +17,30 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
     private readonly SemaphoreSlim _reading = new(1);
     private EtcdAccess? _access;
 
+    /// <inheritdoc cref="EtcdAccess.LoginTimeout"/>
+    public TimeSpan LoginTimeout { get; init; } = Timeout.InfiniteTimeSpan;
+
+    /// <inheritdoc cref="EtcdAccess.RequestTimeout"/>
+    public TimeSpan RequestTimeout { get; init; }
+
+    public EtcdRoute Route => probe.Route;
+
     public async Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         EtcdAccess access = await AccessAsync(topology, cancellationToken);
         IReadOnlyList<EtcdEndpointHealth> rows = await probe.CheckAllAsync(topology, access, cancellationToken);
         return [.. rows.Select(row => row with { StagingPath = stagingPath })];
+    }
+
+    /// <summary>Repeats the health check of the slow members with another timeout, and keeps the other results.</summary>
+    public async Task<IReadOnlyList<EtcdEndpointHealth>> CheckSlowAgainAsync(
+        EtcdTopology topology, IReadOnlyList<EtcdEndpointHealth> rows, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        EtcdAccess access = await AccessAsync(topology, cancellationToken) with { Timeout = timeout };
+        EtcdEndpointHealth[] again = await Task.WhenAll(rows.Select(async row => row.IsSlow
+            ? await probe.CheckAsync(topology, row.Member!, access, cancellationToken) with { StagingPath = stagingPath }
+            : row));
+        return [.. BootstrapIds.Explain(topology, [.. EtcdStatus.Compare(again)])];
     }
 
     public async Task<EtcdEndpointHealth> CheckAsync(
@@ -64,18 +84,33 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         => await probe.CallAsync(topology, member, call, await AccessAsync(topology, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Returns the earliest expiry of the CA and the peer certificates. The health check already reports the server certificates.
+    /// Returns the earliest expiry of the peer certificates; null if no member presents one. The health check already reports the server
+    /// certificates.
     /// </summary>
     /// <param name="cancellationToken">Limits the wait. Certificates that were not received before cancellation are ignored.</param>
-    public async Task<DateTimeOffset?> EarliestCertificateExpiryAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    public async Task<DateTimeOffset?> EarliestPeerExpiryAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         EtcdAccess access = await AccessAsync(topology, cancellationToken);
-        DateTimeOffset?[] peers = await Task.WhenAll(
-            topology.Members.Select(member => probe.PeerCertificateNotAfterAsync(topology, member, member, access, cancellationToken)));
-        return peers.Append(access.Credentials.Trust.Min(ca => ca.NotAfter.ToUniversalTime())).Min();
+        return (await Task.WhenAll(topology.Members.Select(ReadAsync))).Min();
+
+        async Task<DateTimeOffset?> ReadAsync(EtcdMember member)
+        {
+            try
+            {
+                return await probe.PeerCertificateNotAfterAsync(topology, member, member, access, cancellationToken);
+            }
+            catch (EtcdConnectionException)
+            {
+                return null;
+            }
+        }
     }
 
-    /// <summary>Returns the members that were started with <c>--force-new-cluster</c>. This check does not log in to any host.</summary>
+    /// <summary>Returns the earliest expiry of the CAs that the client trusts.</summary>
+    public async Task<DateTimeOffset?> CaExpiryAsync(EtcdTopology topology, CancellationToken cancellationToken)
+        => (await AccessAsync(topology, cancellationToken)).Credentials.Trust.Min(ca => ca.NotAfter.ToUniversalTime());
+
+    /// <summary>Returns the members that were started with <c>--force-new-cluster</c>. </summary>
     /// <param name="cancellationToken">Limits the wait. Members that have not answered before cancellation are ignored.</param>
     public async Task<IReadOnlyList<EtcdMember>> ForcingNewClusterAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
@@ -85,11 +120,23 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         return [.. topology.Members.Where((_, i) => EtcdCommandLine.ForcesNewClusterIn(arguments[i]))];
     }
 
-    /// <summary>Checks whether a TLS handshake with a member's peer port succeeds from another member's host. Needs SSH tunnels.</summary>
-    /// <param name="cancellationToken">Limits the wait. The result is false if the member has not answered before cancellation.</param>
-    public async Task<bool> CanReachPeerAsync(EtcdTopology topology, EtcdMember from, EtcdMember to, CancellationToken cancellationToken)
-        => await probe.PeerCertificateNotAfterAsync(topology, to, from, await AccessAsync(topology, cancellationToken), cancellationToken)
-            is not null;
+    /// <summary>Checks whether a TLS handshake with a member's peer port succeeds from another member's host.</summary>
+    /// <param name="cancellationToken">Limits the wait.</param>
+    /// <returns>Null if the member has accepted the connection, but was too slow for the handshake.</returns>
+    public async Task<bool?> CanReachPeerAsync(EtcdTopology topology, EtcdMember from, EtcdMember to, CancellationToken cancellationToken)
+    {
+        var tunneled = new HealthProbe(new EtcdHealthClient(), probe.Route with { Order = RouteOrder.SshOnly });
+        try
+        {
+            await tunneled.PeerCertificateNotAfterAsync(
+                topology, to, from, await AccessAsync(topology, cancellationToken), cancellationToken);
+            return true;
+        }
+        catch (EtcdConnectionException e)
+        {
+            return e.Tls == TlsFailure.TimedOut ? null : false;
+        }
+    }
 
     /// <inheritdoc cref="EtcdConnection.OpenHttpAsync"/>
     public async Task<Stream> OpenHttpAsync(EtcdTopology topology, EtcdEndpoint endpoint, CancellationToken cancellationToken)
@@ -108,7 +155,11 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         await _reading.WaitAsync(cancellationToken);
         try
         {
-            return _access ??= new EtcdAccess(await ReadAsync(topology, cancellationToken), commandTimeout);
+            return _access ??= new EtcdAccess(await ReadAsync(topology, cancellationToken), commandTimeout)
+            {
+                LoginTimeout = LoginTimeout,
+                RequestTimeout = RequestTimeout,
+            };
         }
         finally
         {
@@ -122,14 +173,9 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         {
             return ClientCertificateFiles.Read(stagingPath, topology, topology.Members[0], EtcdClientIdentity.Healthcheck);
         }
-        catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing)
+        catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && hosts is not null)
         {
-            if (hosts is not null && await HostCredentials.FindAsync(hosts, topology, cancellationToken) is { } found)
-            {
-                return found;
-            }
-
-            throw;
+            return await HostCredentials.RequireAsync(hosts, topology, e, cancellationToken);
         }
     }
 }

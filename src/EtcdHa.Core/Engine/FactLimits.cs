@@ -1,28 +1,41 @@
-using System.Globalization;
+using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Transport.Ssh.Connections;
 
 namespace EtcdHa.Core.Engine;
 
 /// <summary>How long <see cref="ClusterFactsReader"/> waits. What has not arrived by then is unknown.</summary>
 /// <param name="Cluster">The time for the whole query of one cluster.</param>
 /// <param name="Member">The time in which a member must answer a request.</param>
-/// <param name="Host">The time in which a host must accept the login and answer.</param>
+/// <param name="Host">The time in which a host that accepts the connection must complete the login and answer.</param>
 internal sealed record FactLimits(TimeSpan Cluster, TimeSpan Member, TimeSpan Host)
 {
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
+
     /// <summary>For a command that changes the cluster. Only the timeouts of the single requests apply.</summary>
     public static FactLimits None { get; } = new(TimeSpan.FromDays(1), TimeSpan.FromSeconds(5), TimeSpan.FromDays(1));
+
+    /// <summary>The time in which a host must accept the connection.</summary>
+    public TimeSpan SilentHost => Share(SilentHosts.DefaultLimit, most: Cluster / 3, least: Cluster / 6);
+
+    /// <summary>The time for the second health check of a member that was connected, but slow.</summary>
+    public TimeSpan SlowMember => Cluster / 6;
+
+    /// <summary>The time for each later request to a member that has answered.</summary>
+    public TimeSpan Request => Cluster / 4;
 
     /// <summary>When to stop waiting: shortly before the timeout, so that the facts that have arrived can still be reported.</summary>
     public TimeSpan Cutoff => Cluster * 0.9;
 
     /// <summary>
-    /// Divides a timeout among the steps of the query. The members are queried in two rounds: first the members of the topology, then any
-    /// that appear only in etcd's member list. The rest of the time is for comparing the data and reading logs.
+    /// Divides a timeout among the steps of the query. With the default, a dead member costs 5 s and a dead host 10 s, at the same time.
+    /// Most of the time is for members and hosts that are connected but slow.
     /// </summary>
-    public static FactLimits Within(TimeSpan timeout) => new(timeout, timeout / 4, timeout / 2);
+    public static FactLimits Within(TimeSpan timeout)
+        => new(timeout, Share(EtcdHealthClient.DefaultCommandTimeout, most: timeout / 4, least: timeout / 12), timeout / 2);
 
     /// <summary>Returns the error of a failed query in one line.</summary>
     public static string Describe(Exception error, TimeSpan timeout) => error is OperationCanceledException
-        ? string.Create(CultureInfo.InvariantCulture, $"no answer within {timeout.TotalSeconds} s")
+        ? ConnectionFault.NoAnswer(timeout)
         : error.Message.ReplaceLineEndings(" ");
 
     /// <summary>Returns the result of a query, or a substitute if the query fails or times out.</summary>
@@ -37,4 +50,6 @@ internal sealed record FactLimits(TimeSpan Cluster, TimeSpan Member, TimeSpan Ho
             return substitute(e);
         }
     }
+
+    private static TimeSpan Share(TimeSpan usual, TimeSpan most, TimeSpan least) => new(Math.Clamp(usual.Ticks, least.Ticks, most.Ticks));
 }

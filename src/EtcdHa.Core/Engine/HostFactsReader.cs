@@ -13,7 +13,9 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
 {
     /// <summary>Reads the requested parts in one batch.</summary>
     /// <param name="extra">A query to add to the batch. The caller reads its result from <see cref="InspectedHost.Answer"/>.</param>
-    public async Task<InspectedHost> InspectAsync(EtcdMember member, FactParts parts, HostQuery? extra, CancellationToken cancellationToken)
+    /// <param name="isNeeded">Whether a silent host gets the whole connect timeout.</param>
+    public async Task<InspectedHost> InspectAsync(
+        EtcdMember member, FactParts parts, HostQuery? extra, bool isNeeded, CancellationToken cancellationToken)
     {
         HostQuery<InspectedHost> query = InspectedHost.Query(topology, member, parts);
         if (extra is not null)
@@ -21,7 +23,8 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
             query = query with { Needs = [.. query.Needs, extra] };
         }
 
-        HostSession session = await hosts.OpenAsync(member, cancellationToken);
+        HostSession session =
+            await (isNeeded ? hosts.OpenAsync(member, cancellationToken) : hosts.OpenUnlessSilentAsync(member, cancellationToken));
         if (!parts.HasFlag(FactParts.Faults))
         {
             return await session.QueryAsync(query, cancellationToken);

@@ -4,25 +4,9 @@ using EtcdHa.Core.Cluster.Safety;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>The part of <see cref="ClusterFactsReader"/> that tests the network from the members' own hosts.</summary>
-/// <param name="tunneled">A client that connects through SSH.</param>
-internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient tunneled)
+/// <param name="timeout">The time for one connection.</param>
+internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient etcd, TimeSpan timeout)
 {
-    /// <summary>
-    /// If no member is healthy and a TLS handshake timed out, repeats the health check from the hosts. That distinguishes members that wait
-    /// for a quorum from a network fault between the workstation and the hosts.
-    /// </summary>
-    /// <returns>The members that complete no handshake with their own hosts either.</returns>
-    public async Task<EtcdMember[]> AwaitingFirstQuorumAsync(CancellationToken cancellationToken)
-    {
-        if (facts.AreHostsSkipped || facts.RespondingClusterId is not null || !facts.Health.Any(row => row.HasHandshakeTimedOut))
-        {
-            return [];
-        }
-
-        IReadOnlyList<EtcdEndpointHealth> rows = await FactLimits.OrAsync(tunneled.CheckAsync(facts.Topology, cancellationToken), _ => []);
-        return [.. rows.Where(row => row.HasHandshakeTimedOut).Select(row => row.Member!)];
-    }
-
     // A healthy follower is connected to the leader, but may be cut off from the other followers. etcd's metric etcd_network_active_peers
     // is not used, because etcd 3.5 keeps reporting a peer as active if the packets are dropped.
     public async Task<PeerLink[]> LinksAsync(CancellationToken cancellationToken)
@@ -34,22 +18,22 @@ internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient tunneled)
 
         EtcdMember[] followers = [.. facts.OwnHosts.Select(host => host.Member).Where(m => m != leader && facts.IsHealthy(m))];
         return await Task.WhenAll(followers.SelectMany((one, i) => followers.Skip(i + 1).Select(
-            async other => new PeerLink(one, other, await ReachesAsync(one, other) ? true : await RecheckAsync(one, other)))));
+            async other => new PeerLink(one, other, await ReachesAsync(one, other) == true ? true : await RecheckAsync(one, other)))));
 
         // If a follower cannot reach the leader either, the test is at fault: the host may forbid SSH tunnels.
         async Task<bool?> RecheckAsync(EtcdMember one, EtcdMember other)
             => await Task.WhenAll(ReachesAsync(other, one), ReachesAsync(one, leader), ReachesAsync(other, leader)) switch
             {
                 [true, ..] => true,
-                [_, true, true] => false,
+                [false, true, true] => false,
                 _ => null,
             };
 
-        async Task<bool> ReachesAsync(EtcdMember from, EtcdMember to)
+        async Task<bool?> ReachesAsync(EtcdMember from, EtcdMember to)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(HealthProbe.DirectTimeout);
-            return await FactLimits.OrAsync(tunneled.CanReachPeerAsync(facts.Topology, from, to, limit.Token), _ => false);
+            limit.CancelAfter(timeout);
+            return await FactLimits.OrAsync(etcd.CanReachPeerAsync(facts.Topology, from, to, limit.Token), _ => null);
         }
     }
 }

@@ -18,8 +18,6 @@ internal sealed class Runner
     private readonly ConcurrentQueue<object> _details = [];
     private readonly ConcurrentDictionary<string, int> _warnings = new(StringComparer.Ordinal);
     private readonly ClusterContext _context;
-    private readonly DateTimeOffset _startedAt;
-    private readonly long _start;
 
     private EtcdPhase[] _phases = [];
     private Phase? _current;
@@ -30,8 +28,6 @@ internal sealed class Runner
 
     private Runner(ClusterContext context)
     {
-        _startedAt = context.Clock.GetUtcNow();
-        _start = context.Clock.GetTimestamp();
         _context = context.With(context.Events with
         {
             HostFailed = (member, error) => Add(new(error, member), stops: _current?.ContinuesWithoutFailedHosts != true),
@@ -100,7 +96,8 @@ internal sealed class Runner
             return EtcdRunOutcome.Refused;
         }
 
-        if (!await confirm(PlanPrompt.Of(shown, _context, [.. _warnings.OrderBy(w => w.Value).Select(w => w.Key)])))
+        PlanPrompt prompt = PlanPrompt.Of(shown, _context, [.. _warnings.OrderBy(w => w.Value).Select(w => w.Key)]);
+        if (!await _context.Run.Timer.AskAsync(() => confirm(prompt)))
         {
             return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;
         }
@@ -333,8 +330,8 @@ internal sealed class Runner
         Details = [.. _details],
         Errors = [.. _failures.Select(failure => failure.ToError()).Distinct()],
         Quorum = outcome == EtcdRunOutcome.Failed ? await TryObserveAsync(procedure.Topology, cancellationToken) : null,
-        StartedAt = _startedAt,
-        Duration = _context.Clock.GetElapsedTime(_start),
+        StartedAt = _context.Run.Timer.StartedAt,
+        Duration = _context.Run.Timer.Elapsed,
     };
 
     private async Task<EtcdQuorum?> TryObserveAsync(EtcdTopology topology, CancellationToken cancellationToken)

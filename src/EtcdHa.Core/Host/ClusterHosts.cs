@@ -17,6 +17,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     private readonly ConcurrentDictionary<HostKey, EtcdMember> _redirects = new();
     private HostRun? _run;
 
+    /// <summary>The connector, if it remembers silent hosts.</summary>
+    public SilentHosts? Silent { get; init; }
+
     /// <summary>Null for a read-only command.</summary>
     public IHostGuard? Guard { get; set; }
 
@@ -56,9 +59,29 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
+    /// <summary>Like <see cref="OpenAsync"/>, for a host that the command can do without. See <see cref="SilentHosts"/>.</summary>
+    public async Task<HostSession> OpenUnlessSilentAsync(EtcdMember member, CancellationToken cancellationToken)
+    {
+        if (Silent is null || IsConnected(member))
+        {
+            return await OpenAsync(member, cancellationToken);
+        }
+
+        return await Silent.UnlessSilentAsync(resolve(Redirected(member)), token => OpenAsync(member, token), null, cancellationToken);
+    }
+
+    /// <summary>Probes the silent hosts and members now, so that one that has just returned is not left out.</summary>
+    public async Task ProbeSilentAsync(CancellationToken cancellationToken)
+    {
+        if (Silent is not null)
+        {
+            await Silent.Ports.ProbeAgainAsync(cancellationToken);
+        }
+    }
+
     /// <summary>
     /// Saves the error of a failed inspection. The next call to <see cref="OpenAsync"/> for that host throws it instead of connecting
-    /// again, which avoids a second timeout or a second failed login.
+    /// again, which avoids a second failed login.
     /// </summary>
     public void Remember(EtcdMember member, EtcdHaException error) => _unreported[KeyOf(member)] = error;
 
@@ -107,7 +130,22 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public Task<ISshTransport> ConnectAsync(EtcdMember member, CancellationToken cancellationToken)
         => connector.ConnectAsync(resolve(member), cancellationToken);
 
-    /// <summary>Queries a host that may be unreachable. Returns null if the query fails or times out.</summary>
+    /// <summary>Queries a host for a safety check. Returns null if the host is unreachable or cannot run the query.</summary>
+    /// <exception cref="EtcdTimeoutException">The host is connected, but has not answered.</exception>
+    public async Task<T?> QueryIfReachableAsync<T>(EtcdMember member, HostQuery<T> query, CancellationToken cancellationToken)
+        where T : class
+    {
+        try
+        {
+            return await (await OpenUnlessSilentAsync(member, cancellationToken)).QueryAsync(query, cancellationToken);
+        }
+        catch (EtcdHaException e) when (e is not EtcdTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns null if the query fails or times out. Nothing may be concluded from that.</summary>
     public async Task<T?> TryQueryAsync<T>(EtcdMember member, HostQuery<T> query, TimeSpan time, CancellationToken cancellationToken)
         where T : class
     {
@@ -115,7 +153,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         limit.CancelAfter(time);
         try
         {
-            HostSession session = await OpenAsync(member, limit.Token);
+            HostSession session = await OpenUnlessSilentAsync(member, limit.Token);
             return await session.QueryAsync(query, limit.Token);
         }
         catch (Exception e) when (e is EtcdHaException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

@@ -40,11 +40,12 @@ internal static class ClusterLock
     public static async Task<int> AcquireReachableAsync(
         ClusterHosts hosts, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
+        await hosts.ProbeSilentAsync(cancellationToken);
         EtcdMember?[] reached = await Task.WhenAll(members.Where(m => !hosts.IsForeign(m)).Select(async member =>
         {
             try
             {
-                await hosts.OpenAsync(member, cancellationToken);
+                await hosts.OpenUnlessSilentAsync(member, cancellationToken);
                 return member;
             }
             catch (EtcdSshException)

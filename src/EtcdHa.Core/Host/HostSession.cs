@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using EtcdHa.Core.Documents.Steps;
@@ -20,7 +19,6 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PlaceTimeout = TimeSpan.FromSeconds(120);
 
-    private readonly long _startedAt = Stopwatch.GetTimestamp();
     private HostRun? _run;
     private HostLock? _lock;
     private string? _openRun;
@@ -28,8 +26,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// <summary>The SSH target, <c>user@host[:port]</c>.</summary>
     public string HostName { get; } = target.ToString();
 
-    /// <summary>The time since this session started to connect to the host.</summary>
-    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_startedAt);
+    /// <summary>The duration of the command so far; zero for a read-only session.</summary>
+    public TimeSpan Elapsed => _run?.Timer.Elapsed ?? TimeSpan.Zero;
 
     public bool IsLocked => _lock?.IsHeld == true;
 

@@ -63,7 +63,7 @@ internal partial record OperationRecord([property: JsonIgnore] OperationKind Kin
         ClusterHosts hosts, IEnumerable<EtcdMember> members, OperationKind kind, CancellationToken cancellationToken)
     {
         IReadOnlyList<OperationRecord>?[] found =
-            await Task.WhenAll(members.Select(member => hosts.TryQueryAsync(member, Query, TimeSpan.FromSeconds(10), cancellationToken)));
+            await Task.WhenAll(members.Select(member => hosts.QueryIfReachableAsync(member, Query, cancellationToken)));
         return [.. found.SelectMany(records => records ?? []).Where(record => record.Kind == kind)];
     }
 

@@ -29,7 +29,7 @@ public sealed record EtcdEndpointHealth : ICompactJson
 
     /// <summary>
     /// True if a linearizable read succeeded, even with an active alarm. False if the member responded but the read failed, or if it is a
-    /// learner. Null if the member did not respond.
+    /// learner. Null if the member did not respond, or if it has a leader but did not answer the read in time.
     /// </summary>
     public bool? HasQuorum { get; init; }
 
@@ -123,6 +123,15 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// version, the IDs and the role are then unknown, but the endpoint can still be healthy.
     /// </summary>
     public string StatusError { get; init; } = "";
+
+    /// <summary>Whether the time ran out before the member had shown whether it is healthy.</summary>
+    internal bool HasTimedOut { get; init; }
+
+    /// <summary>Whether the time ran out although the member, or the host of the tunnel, was connected.</summary>
+    internal bool IsSlow { get; init; }
+
+    /// <summary>Whether no direct connection was established, and sshd does not allow a tunnel.</summary>
+    internal bool IsRouteBlocked { get; init; }
 
     /// <summary>Whether the member accepted the TCP connection, but did not complete the TLS handshake in time.</summary>
     internal bool HasHandshakeTimedOut { get; init; }

@@ -52,6 +52,9 @@ public class EtcdSshException(Exception? cause, EtcdError errorId, params object
 {
     /// <summary>Creates an error without an inner exception.</summary>
     public EtcdSshException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
+
+    /// <summary>Whether sshd had answered, and only the login took too long.</summary>
+    internal bool IsLoginSlow { get; init; }
 }
 
 /// <summary>An ssh_config file cannot be read or uses an unsupported option. No connection was attempted.</summary>

@@ -62,6 +62,9 @@ public enum EtcdHostCheckKind
     /// <summary>Checks that the host can connect to a port on another member's host.</summary>
     Reachability,
 
+    /// <summary>Checks that this computer can connect to the member's client port, directly or through an SSH tunnel.</summary>
+    Route,
+
     /// <summary>Checks that the host does not have another etcd besides this member's etcd.</summary>
     OtherEtcd,
 

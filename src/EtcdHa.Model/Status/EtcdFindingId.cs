@@ -204,6 +204,9 @@ public enum EtcdFindingId
     /// <summary>Another EtcdHa command holds the locks of the hosts. It is running, or it was killed a moment ago.</summary>
     HostLocked,
 
+    /// <summary>etcd does not answer this computer directly, so it was queried through an SSH tunnel.</summary>
+    QueriedThroughSsh,
+
     /// <summary>A check was not requested, or does not apply in the current state.</summary>
     CheckSkipped,
 

@@ -3,6 +3,7 @@ using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Staging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace EtcdHa.Core.Tests.Engine;
 
@@ -28,6 +29,26 @@ public sealed class RunnerTests : IDisposable
         Assert.Equal(EtcdRunOutcome.Completed, run.Outcome);
         EtcdRunJournal journal = Assert.Single(WorkstationJournal.Read(_folder["staging"]));
         Assert.Equal((EtcdRunState.Completed, 2), (journal.State, journal.Steps.Count(step => step.Succeeded)));
+    }
+
+    [Fact]
+    public async Task The_reported_time_begins_before_the_runner_and_leaves_out_the_prompt()
+    {
+        var clock = new FakeTimeProvider();
+        ClusterContext context = Context.WithRun();
+        context = context with { Run = context.Run with { Timer = new(clock) } };
+        clock.Advance(TimeSpan.FromSeconds(10));
+
+        EtcdOperation? run = await Runner.RunAsync(
+            context, run => new Listed(run, () => Plan([Changing("a")])), AnswerLaterAsync, TestContext.Current.CancellationToken);
+
+        Assert.Equal(TimeSpan.FromSeconds(10), run!.Duration);
+
+        Task<bool> AnswerLaterAsync(PlanPrompt plan)
+        {
+            clock.Advance(TimeSpan.FromMinutes(5));
+            return Task.FromResult(true);
+        }
     }
 
     [Fact]

@@ -298,7 +298,7 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     private static SshTargetResolver Targets => new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
 
-    private static HealthProbe Probe() => new(new EtcdHealthClient(), null, Targets);
+    private static HealthProbe Probe() => new(new EtcdHealthClient(), new(null, Targets));
 
     private int IndexOf(EtcdMember member) => Topology.Members.ToList().FindIndex(m => m.Name == member.Name);
 

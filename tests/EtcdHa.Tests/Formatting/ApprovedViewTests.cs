@@ -58,7 +58,7 @@ public sealed class ApprovedViewTests
             Member = Members[2],
             Healthy = false,
             Took = TimeSpan.FromSeconds(5.0066),
-            Error = "context deadline exceeded (connecting to 10.0.0.8:2379)",
+            Error = "no answer within 5 s (connecting to 10.0.0.8:2379)",
         },
     ];
 
@@ -212,7 +212,7 @@ public sealed class ApprovedViewTests
                 Description = "Start the host of infra1, or fix the network.",
                 Source = "infra1, infra0",
                 AvailableData =
-                    "infra1: the host does not answer (context deadline exceeded (connecting to 10.0.0.7:2379)); "
+                    "infra1: the host does not answer (no answer within 5 s (connecting to 10.0.0.7:2379)); "
                     + "infra0: the data of this member",
             },
             new EtcdRecoveryOption
@@ -321,7 +321,7 @@ public sealed class ApprovedViewTests
             },
         ],
         ["quorum.healthy"] = [Healthy.Quorum],
-        ["quorum.broken"] = [AtRisk.Quorum with { Problems = ["infra2: context deadline exceeded"] }],
+        ["quorum.broken"] = [AtRisk.Quorum with { Problems = ["infra2: no answer within 5 s"] }],
         ["cluster.healthy"] = [Healthy],
         ["cluster.broken"] = [AtRisk],
         ["cluster.no-quorum"] = [NoQuorum],

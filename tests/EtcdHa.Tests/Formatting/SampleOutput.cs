@@ -7,7 +7,7 @@ namespace EtcdHa.Tests.Formatting;
 internal static class SampleOutput
 {
     private const string Sentence =
-        "context deadline exceeded (connecting to 192.168.100.103:2379), so the member did not answer the health check";
+        "no answer within 5 s (connecting to 192.168.100.103:2379), so the member did not answer the health check";
 
     private static readonly EtcdMember Member = new("etcd-prod-01", "192.168.100.101")
     {

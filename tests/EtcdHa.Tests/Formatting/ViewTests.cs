@@ -15,7 +15,7 @@ public sealed class ViewTests : IDisposable
 
     [Theory]
     [InlineData("dial tcp 10.0.0.7:2379: connect: connection refused")]
-    [InlineData("context deadline exceeded (connecting to 10.0.0.7:2379)")]
+    [InlineData("no answer within 5 s (connecting to 10.0.0.7:2379)")]
     [InlineData(
         "server refused the client certificate (unknown ca): it was not signed by the CA that the other members of this cluster trust")]
     public void The_error_of_an_unhealthy_endpoint_is_not_truncated(string error)

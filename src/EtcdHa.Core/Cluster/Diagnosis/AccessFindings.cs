@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
@@ -34,6 +35,10 @@ internal static class AccessFindings
                     $"As etcd's root user, run '{etcdctl} user add {User}{noPassword}' if the user does not exist, and then "
                     + $"'{etcdctl} user grant-role {User} root'.")));
     }
+
+    public static IEnumerable<EtcdFinding> OfRoute(Advice advice) => advice.Facts.Tunneled.Count == 0
+        ? []
+        : [advice.Finding(QueriedThroughSsh, Info, null, $"{EtcdRoute.Note} ({Proposals.Names(advice.Facts.Tunneled)})")];
 
     /// <param name="others">The other findings. A lock is a problem only if it would block a command that they recommend.</param>
     public static IEnumerable<EtcdFinding> OfLocks(Advice advice, IEnumerable<EtcdFinding> others) =>

@@ -32,8 +32,8 @@ internal sealed class Advice(ClusterFacts facts)
     /// <summary>Returns the proposals that would not be refused, as actions for the operator.</summary>
     public IReadOnlyList<EtcdAction> Actions(IEnumerable<Proposal> proposals) =>
     [
-        .. WithReconnect([.. Allowed(proposals.Select(AskDuringDataLoss))]).DistinctBy(p => p.Text)
-            .Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
+        .. WithReconnect([.. Allowed(proposals.Select(AskDuringDataLoss)).Where(p => !RestsOnTimeout(p))]).Select(WithTimeoutHint)
+            .DistinctBy(p => p.Text).Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
     ];
 
     /// <summary>Returns the commands and the manual task that resolve an error about a member.</summary>
@@ -64,6 +64,20 @@ internal sealed class Advice(ClusterFacts facts)
         bool reconnects = steps.Any(step => step.Condition.HasFlag(EtcdActionCondition.HostCanReturn));
         return leavesHostsOut && !reconnects && unreachable.Length > 0 ? steps.Prepend(Proposals.Reconnect(unreachable)) : steps;
     }
+
+    // A slow host is not a lost one, and a restore cannot be chosen from incomplete facts.
+    private bool RestsOnTimeout(Proposal proposal)
+    {
+        const EtcdActionCondition Broken =
+            EtcdActionCondition.HostCanReturn | EtcdActionCondition.HostIsGone | EtcdActionCondition.ProblemPersists;
+        bool treatsSlowHostAsBroken = (proposal.Condition & Broken) != 0 && proposal.Members.Any(facts.SlowHosts.Contains);
+        return facts.ShouldWaitLonger && (proposal.Request is RestoreRequest || treatsSlowHostAsBroken);
+    }
+
+    private Proposal WithTimeoutHint(Proposal proposal)
+        => proposal.Condition.HasFlag(EtcdActionCondition.HostCanReturn) && proposal.Members.Any(facts.TimedOutHosts.Contains)
+            ? proposal.Noting("If the network is only slow, increase -Timeout.")
+            : proposal;
 
     // While the cluster lacks data, any member may have the last copy of that data.
     private Proposal AskDuringDataLoss(Proposal proposal)

@@ -13,9 +13,20 @@ internal static class CertificateFindings
 {
     private const string RenewCmdlet = "Update-EtcdCertificate";
 
-    /// <summary>Returns the earliest expiry time of all certificates that were checked; null if none was.</summary>
-    public static DateTimeOffset? FirstExpiry(ClusterFacts facts) => OnHosts(facts).Select(c => (DateTimeOffset?)c.NotAfter)
-        .Concat(facts.ControlPlane.SelectMany(host => host.Certificates).Select(c => c.NotAfter)).Append(OnPorts(facts)).Min();
+    /// <summary>Returns the earliest expiry time of all certificates that were checked; null unless one of them is a member's.</summary>
+    public static DateTimeOffset? FirstExpiry(ClusterFacts facts)
+    {
+        // A member that has lost its data, or has never started, still has its certificates.
+        IEnumerable<InspectedHost> withoutData = facts.Hosts.Where(host => facts.RoleOf(host) == HostRole.Empty && host.IsInstalled);
+        Placed[] placed = [.. OnHosts(facts), .. withoutData.SelectMany(OfEtcd)];
+        if (OnPorts(facts) is null && placed.All(certificate => certificate.Name == KubeadmCertificates.CaName))
+        {
+            return null;
+        }
+
+        return placed.Select(certificate => (DateTimeOffset?)certificate.NotAfter)
+            .Concat(facts.ControlPlane.SelectMany(host => host.Certificates).Select(c => c.NotAfter)).Append(OnPorts(facts)).Min();
+    }
 
     /// <param name="id">Selects the expired certificates or those that expire soon.</param>
     public static IEnumerable<EtcdFinding> Of(Advice advice, EtcdFindingId id)

@@ -15,9 +15,41 @@ internal static class ClusterDiagnosis
         var advice = new Advice(facts);
         if (facts.Failure is { } failure)
         {
-            return [advice.Finding(EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, null, failure)];
+            return [advice.Finding(EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, null, failure, advice.Commands.WaitLonger())];
         }
 
+        return [.. NotCheckedFindings.OfTimeout(advice), .. OfObserved(advice), .. AccessFindings.OfRoute(advice)];
+    }
+
+    public static EtcdClusterState StateOf(ClusterFacts facts, IReadOnlyList<EtcdFinding> findings)
+    {
+        // If one side of a split is a majority of the members, that side is still the cluster.
+        bool hasMajority = facts.Topology.Members.Count(facts.IsHealthy) >= facts.Majority;
+        if (findings.Any(f => f.Id is EtcdFindingId.QuorumLost || (f.Id is EtcdFindingId.SeparateClusters && !hasMajority)))
+        {
+            return EtcdClusterState.NoQuorum;
+        }
+
+        if (!facts.HasQuorum)
+        {
+            return EtcdClusterState.Unknown;
+        }
+
+        if (findings.Any(f => f is { Id: EtcdFindingId.NoFaultTolerance } or { Severity: EtcdFindingSeverity.Critical }))
+        {
+            return EtcdClusterState.AtRisk;
+        }
+
+        return findings.Any(f => f.IsProblem) ? EtcdClusterState.Degraded : EtcdClusterState.Ok;
+    }
+
+    /// <summary>Returns the actions of the findings that are problems, in order and without duplicates.</summary>
+    public static IEnumerable<EtcdAction> NextSteps(IEnumerable<EtcdFinding> findings)
+        => findings.Where(f => f.IsProblem).SelectMany(f => f.Actions).DistinctBy(a => a.Command.Length > 0 ? a.Command : a.Description);
+
+    private static EtcdFinding[] OfObserved(Advice advice)
+    {
+        ClusterFacts facts = advice.Facts;
         var causes = new CauseFindings(advice);
         if (QuorumFindings.OfInstallation(advice) is { } notInstalled)
         {
@@ -90,30 +122,4 @@ internal static class ClusterDiagnosis
 
         return [.. AccessFindings.OfLocks(advice, findings), .. findings];
     }
-
-    public static EtcdClusterState StateOf(ClusterFacts facts, IReadOnlyList<EtcdFinding> findings)
-    {
-        // If one side of a split is a majority of the members, that side is still the cluster.
-        bool hasMajority = facts.Topology.Members.Count(facts.IsHealthy) >= facts.Majority;
-        if (findings.Any(f => f.Id is EtcdFindingId.QuorumLost || (f.Id is EtcdFindingId.SeparateClusters && !hasMajority)))
-        {
-            return EtcdClusterState.NoQuorum;
-        }
-
-        if (!facts.HasQuorum)
-        {
-            return EtcdClusterState.Unknown;
-        }
-
-        if (findings.Any(f => f is { Id: EtcdFindingId.NoFaultTolerance } or { Severity: EtcdFindingSeverity.Critical }))
-        {
-            return EtcdClusterState.AtRisk;
-        }
-
-        return findings.Any(f => f.IsProblem) ? EtcdClusterState.Degraded : EtcdClusterState.Ok;
-    }
-
-    /// <summary>Returns the actions of the findings that are problems, in order and without duplicates.</summary>
-    public static IEnumerable<EtcdAction> NextSteps(IEnumerable<EtcdFinding> findings)
-        => findings.Where(f => f.IsProblem).SelectMany(f => f.Actions).DistinctBy(a => a.Command.Length > 0 ? a.Command : a.Description);
 }

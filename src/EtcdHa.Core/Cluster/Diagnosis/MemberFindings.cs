@@ -80,6 +80,8 @@ internal static class MemberFindings
             EtcdMemberState.DataUnavailable => advice.Finding(
                 MemberDataUnavailable, Warning, member.Name, status.Reason,
                 advice.Resolve(NextStartRule.DataUnavailable(member.Name, facts.Topology, member, host!.Etcd)!, member)),
+            EtcdMemberState.Unknown when facts.IsRouteBlocked(member)
+                => Finding(MemberUnreachable, status.Reason, [Proposals.OpenRoute(facts.Topology, member)]),
             EtcdMemberState.Unknown when host is null => Finding(MemberUnreachable, status.Reason, OfUnreachable(advice, member)),
             EtcdMemberState.Unknown => Finding(MemberUnreachable, status.Reason, Start(advice, host!)),
             EtcdMemberState.Stopped => Finding(MemberStopped, status.Reason, Start(advice, host!)),
@@ -201,12 +203,14 @@ internal static class MemberFindings
         return host.Etcd.IsKubeletRunning ? advice.Commands.Start(host.Member) : Proposals.StartKubelet(host.Member);
     }
 
-    private static Proposal Investigate(ClusterFacts facts, EtcdMember member) => Proposals.Manual(
-        facts.View.Find(member)?.Health?.MemberId is null
+    private static Proposal Investigate(ClusterFacts facts, EtcdMember member)
+    {
+        EtcdEndpointHealth? health = facts.View.Find(member)?.Health;
+        string task = health?.MemberId is null
             ? $"etcd is running on {member} but does not respond. Check its client port, its certificates and the load on the host."
-                + (facts.IsThroughSsh ? "" : " To rule out the network of this computer, use -ThroughSsh.")
-            : $"Check that {member} can reach the other members on the peer port. A member that has just started needs time to catch up.",
-        member);
+            : $"Check that {member} can reach the other members on the peer port. A member that has just started needs time to catch up.";
+        return Proposals.Manual(health is { HasTimedOut: true } ? $"{task} If it is only slow, increase -Timeout." : task, member);
+    }
 
     // etcd adds no member while another voter is down. If several voters are lost, all except one must be removed first.
     private static Proposal[] Replace(Advice advice, EtcdMember member, Placeholder? address, string? description = null)

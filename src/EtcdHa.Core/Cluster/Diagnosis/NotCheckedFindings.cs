@@ -13,15 +13,48 @@ internal static class NotCheckedFindings
     public static IEnumerable<EtcdFinding> Of(Advice advice) => [.. Failed(advice), .. Skipped(advice.Facts).Select(
         evidence => advice.Finding(CheckSkipped, NotChecked, null, evidence))];
 
+    /// <summary>Comes before all other findings, because they may only be the result of the timeout.</summary>
+    public static IEnumerable<EtcdFinding> OfTimeout(Advice advice)
+    {
+        ClusterFacts facts = advice.Facts;
+        if (!facts.ShouldWaitLonger && !facts.IsCutOff)
+        {
+            yield break;
+        }
+
+        string evidence = facts switch
+        {
+            { SlowHosts.Count: > 0 } => $"connections to {Proposals.HostsOf(facts.SlowHosts)} succeed, but the answers take too long",
+            { IsCutOff: true } => $"not all checks were finished within {(int)facts.Timeout!.Value.TotalSeconds} s",
+            _ => "the members have a leader, but their answers take too long",
+        };
+        yield return advice.Finding(CheckFailed, NotChecked, null, $"the status is incomplete: {evidence}", advice.Commands.WaitLonger());
+    }
+
+    private static Proposal[] FixLogin(ClusterFacts facts, EtcdMember member)
+    {
+        if (facts.View.Find(member) is not { ServingState: EtcdServingState.Serving })
+        {
+            return [];
+        }
+
+        string task = facts switch
+        {
+            _ when facts.SlowHosts.Contains(member) => $"Check the load on {member}, and increase -Timeout and the SSH connect timeout",
+            _ when facts.TimedOutHosts.Contains(member) => $"Check that the SSH port of {member} is reachable, increase -Timeout",
+            _ => $"Fix the SSH login to {member}",
+        };
+        return [Proposals.Manual($"{task}, or use -SkipHostCheck to check only etcd.", member)];
+    }
+
     private static IEnumerable<EtcdFinding> Failed(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
         foreach (EtcdMember member in facts.Unreachable)
         {
-            bool isHealthy = facts.View.Find(member) is { ServingState: EtcdServingState.Serving };
             yield return advice.Finding(
                 CheckFailed, NotChecked, member.Name, $"{HostChecks}: {facts.HostErrors.GetValueOrDefault(member.Name, "no answer")}",
-                isHealthy ? [Proposals.Manual($"Fix the SSH login to {member}, or use -SkipHostCheck to check only etcd.", member)] : []);
+                FixLogin(facts, member));
         }
 
         foreach (EtcdMember member in facts.OwnHosts.Where(h => h.FreeBytes is null).Select(h => h.Member))

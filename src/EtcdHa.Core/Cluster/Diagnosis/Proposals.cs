@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
@@ -39,6 +40,19 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public static Proposal Reconnect(params IReadOnlyList<EtcdMember> members)
         => Manual($"Start {HostsOf(members)}, or fix the network or the SSH login.", members).If(EtcdActionCondition.HostCanReturn, null);
+
+    /// <summary>For members whose etcd runs, but can be reached neither directly nor through SSH.</summary>
+    public static Proposal OpenRoute(EtcdTopology topology, params IReadOnlyList<EtcdMember> members) => Manual(
+        $"etcd is running, but this computer cannot reach it. On {HostsOf(members)}, "
+            + $"{EtcdRoute.Remedies(string.Join(" and ", members.Select(member => member.EffectiveClientPort(topology)).Distinct()))}.",
+        members);
+
+    public Proposal WaitLonger()
+    {
+        Proposal query = new Proposal("Query the cluster again with a longer -Timeout.", "Get-EtcdCluster")
+            .With("Timeout", $"{(int)ClusterFacts.LongestTimeout.TotalMinutes}m").When(facts.ShouldWaitLonger);
+        return facts.BackupFolder is { } folder ? query.With("BackupPath", folder) : query;
+    }
 
     /// <summary>Makes a repair or a removal a question, because the member may have data that no other member has.</summary>
     public static Proposal DiscardingDataOf(Proposal replacement, EtcdMember member) => replacement.Discarding(

@@ -80,7 +80,11 @@ internal static class QuorumFindings
         EtcdQuorum quorum = advice.Facts.Quorum;
         if (advice.Facts.HasQuorum && quorum.FaultTolerance == 0)
         {
-            yield return advice.Finding(NoFaultTolerance, Warning, null, "one more failure stops the cluster");
+            EtcdMember[] unknown = [.. advice.Facts.Topology.Members.Where(member => MayBeHealthy(advice.Facts, member))];
+            yield return advice.Finding(
+                NoFaultTolerance, Warning, null,
+                unknown.Length == 0 ? "one more failure stops the cluster"
+                    : $"one more failure may stop the cluster, because the health of {Proposals.Names(unknown)} is unknown");
         }
 
         if (quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Health.MemberId: not null })
@@ -116,7 +120,8 @@ internal static class QuorumFindings
         }
 
         IEnumerable<Proposal> recovery = UnfinishedRestore.Of(advice) is { HoldsCluster: true } ? [] : Recovery(advice);
-        if (!IsLost(facts.Quorum))
+        bool mayHaveQuorum = facts.Quorum.HasQuorum is null && facts.SlowHosts.Count > 0;
+        if (!IsLost(facts.Quorum) || mayHaveQuorum)
         {
             yield return advice.Finding(QuorumUnknown, Critical, null, "no member returned the member list", recovery);
             yield break;
@@ -142,6 +147,10 @@ internal static class QuorumFindings
         bool reportsUnknownId = facts.Health.Any(h => h.ClusterId is not null && facts.ClusterId is null);
         return hasOtherData || runsOtherEtcd || reportsUnknownId;
     }
+
+    private static bool MayBeHealthy(ClusterFacts facts, EtcdMember member)
+        => facts.View.Find(member) is { ServingState: EtcdServingState.Unknown } entry
+            && (entry.Health is { IsSlow: true } || facts.SlowHosts.Contains(member) || facts.IsRouteBlocked(member));
 
     private static EtcdQuorumMember[] Reached(EtcdQuorum quorum)
         => [.. quorum.Members.Where(m => !m.IsLearner && m.Health?.MemberId is not null)];
@@ -169,11 +178,10 @@ internal static class QuorumFindings
         }
 
         // The cluster may be healthy, and only this computer may be unable to reach it.
-        if (!facts.IsThroughSsh && !facts.AreAllAwaitingFirstQuorum
-            && intact.All(h => h.Etcd.Own.Count > 0 && facts.View.Find(h.Member)?.Health?.MemberId is null))
+        EtcdMember[] blocked = [.. intact.Select(h => h.Member).Where(facts.IsRouteBlocked)];
+        if (blocked.Length > 0 && !IsLost(facts.Quorum))
         {
-            Proposal query = new("etcd is running but does not respond to this computer. Query it through SSH.", "Get-EtcdCluster");
-            return [query.With("ThroughSsh", true), .. reconnect];
+            return [Proposals.OpenRoute(facts.Topology, blocked), .. advice.Allowed(Start(advice, intact)), .. reconnect];
         }
 
         Proposal[] start = [.. advice.Allowed(Start(advice, intact))];
@@ -211,7 +219,8 @@ internal static class QuorumFindings
                 ? "etcd is running, but has had no quorum since it started. Check that the hosts can reach each other on the peer port, "
                     + "and read etcd's log with Get-EtcdLog. A member that was removed from the cluster does not count toward the quorum."
                 : $"The data of {Proposals.Names(members)} is enough for a quorum. Run Get-EtcdMember to see why these members are "
-                    + "unhealthy, and check that their hosts can reach each other on the peer port.",
+                    + "unhealthy, and check that their hosts can reach each other on the peer port."
+                    + (facts.Health.Any(row => row.IsSlow) ? " If they are only slow, increase -Timeout." : ""),
             members);
     }
 

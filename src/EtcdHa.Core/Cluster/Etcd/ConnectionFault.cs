@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Sockets;
 using Org.BouncyCastle.Tls;
 
@@ -6,25 +7,25 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <summary>Describes why a connection failed, in etcdctl's words where it has any, such as <c>connect: connection refused</c>.</summary>
 internal static class ConnectionFault
 {
-    /// <summary>The error message that etcdctl prints for any timeout.</summary>
-    public const string TooLate = "context deadline exceeded";
+    public static string NoAnswer(TimeSpan timeout)
+        => string.Create(CultureInfo.InvariantCulture, $"no answer within {timeout.TotalSeconds:0.##} s");
 
-    public static string OfLookup(Exception error, string host) => error switch
+    public static EtcdConnectionException OfLookup(Exception error, string host) => error switch
     {
-        SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData } => $"lookup {host}: no such host",
-        SocketException socketError => $"lookup {host}: {Words(socketError)}",
-        _ => $"{TooLate} (looking up {host})",
+        SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData } => new($"lookup {host}: no such host", error),
+        SocketException socketError => new($"lookup {host}: {Words(socketError)}", error),
+        _ => EtcdConnectionException.TimedOut($"looking up {host}", error),
     };
 
-    /// <summary>Describes a failed TCP connection. The error of an SSH tunnel is returned unchanged.</summary>
-    public static string OfDial(Exception error, string host, int port)
+    /// <summary>Describes a failed TCP connection. The message of an SSH tunnel's error is kept.</summary>
+    public static EtcdConnectionException OfDial(Exception error, string host, int port)
     {
         string address = host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : $"{host}:{port}";
         return error switch
         {
-            SocketException socketError => $"dial tcp {address}: connect: {Words(socketError)}",
-            EtcdHaException => error.Message,
-            _ => $"{TooLate} (connecting to {address})",
+            SocketException socketError => new($"dial tcp {address}: connect: {Words(socketError)}", error),
+            EtcdHaException => new(error.Message, error),
+            _ => EtcdConnectionException.TimedOut($"connecting to {address}", error),
         };
     }
 
@@ -39,6 +40,11 @@ internal static class ConnectionFault
         }
 
         TlsFailure failure = Classify(error, stream);
+        if (failure == TlsFailure.TimedOut)
+        {
+            return EtcdConnectionException.TimedOut("TLS handshake", error, failure);
+        }
+
         string alert = handshake.Alert is { } sent and not AlertDescription.close_notify
             ? $" ({AlertDescription.GetName(sent).Replace('_', ' ')})"
             : "";
@@ -50,7 +56,6 @@ internal static class ConnectionFault
         {
             _ when fault is not null => $"server refused the client certificate{alert}: the certificate {fault}",
             _ when isOldVersion => "server supports neither TLS 1.2 nor TLS 1.3",
-            TlsFailure.TimedOut => $"{TooLate} (TLS handshake)",
             TlsFailure.NotTls => "server did not answer with TLS",
             TlsFailure.CertificateRefused when handshake.Credentials is null => $"server requires a client certificate{alert}",
             TlsFailure.CertificateRefused => $"server refused the client certificate{alert}",

@@ -56,18 +56,22 @@ internal sealed partial class EtcdConnection : IDisposable
 
     /// <exception cref="EtcdConnectionException">The connection failed, or <paramref name="cancellation"/> was canceled while
     /// connecting.</exception>
-    public static async Task<EtcdConnection> OpenAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
+    public static Task<EtcdConnection> OpenAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
     {
-        var handshake = TlsHandshake.Verified(endpoint.Host, credentials, offersHttp2: true);
-        TlsStream stream = await TlsStream.OpenAsync(endpoint, handshake, cancellation);
-        if (handshake.IsHttp2)
-        {
-            return new EtcdConnection(endpoint, stream);
-        }
+        return endpoint.OpenAsync(ConnectAsync, cancellation);
 
-        await stream.DisposeAsync();
-        throw new EtcdConnectionException("the server does not offer HTTP/2, so the port is not an etcd client port");
+        async Task<EtcdConnection> ConnectAsync(EtcdEndpoint way, CancellationToken token)
+        {
+            var handshake = TlsHandshake.Verified(way.Host, credentials, offersHttp2: true);
+            TlsStream stream = await TlsStream.OpenAsync(way, handshake, token);
+            if (handshake.IsHttp2)
+            {
+                return new EtcdConnection(way, stream);
+            }
+
+            await stream.DisposeAsync();
+            throw new EtcdConnectionException("the server does not offer HTTP/2, so the port is not an etcd client port");
+        }
     }
 
     /// <summary>
@@ -81,7 +85,7 @@ internal sealed partial class EtcdConnection : IDisposable
     {
         try
         {
-            await RequireAnswerAsync(endpoint, TlsHandshake.Verified(endpoint.Host, credentials, offersHttp2: true), [], cancellation);
+            await RequireAnswerAsync(endpoint, credentials, offersHttp2: true, [], cancellation);
             return null;
         }
         catch (EtcdConnectionException error)
@@ -111,7 +115,7 @@ internal sealed partial class EtcdConnection : IDisposable
     {
         try
         {
-            await RequireAnswerAsync(endpoint, TlsHandshake.Verified(endpoint.Host, credentials), Request("/version"), cancellation);
+            await RequireAnswerAsync(endpoint, credentials, offersHttp2: false, Request("/version"), cancellation);
             return true;
         }
         catch (EtcdConnectionException error) when (error.IsClientRefused)
@@ -120,7 +124,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
         catch (OperationCanceledException error)
         {
-            throw new EtcdConnectionException($"{ConnectionFault.TooLate} (version)", error);
+            throw EtcdConnectionException.TimedOut("version", error);
         }
     }
 
@@ -142,7 +146,12 @@ internal sealed partial class EtcdConnection : IDisposable
     /// <summary>Opens a TLS connection for HTTP/1.1 requests. The caller must dispose the stream.</summary>
     /// <exception cref="EtcdConnectionException">The member is unreachable, timed out, or has an untrusted certificate.</exception>
     public static async Task<Stream> OpenHttpAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
-        => await TlsStream.OpenAsync(endpoint, TlsHandshake.Verified(endpoint.Host, credentials), cancellation);
+        => await OpenTlsAsync(endpoint, credentials, offersHttp2: false, cancellation);
+
+    private static Task<TlsStream> OpenTlsAsync(
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, bool offersHttp2, CancellationToken cancellation)
+        => endpoint.OpenAsync(
+            (way, token) => TlsStream.OpenAsync(way, TlsHandshake.Verified(way.Host, credentials, offersHttp2), token), cancellation);
 
     private static async Task<string?> GetAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex pattern, CancellationToken cancellation)
@@ -173,9 +182,9 @@ internal sealed partial class EtcdConnection : IDisposable
     private static partial Regex CommandLine();
 
     private static async Task RequireAnswerAsync(
-        EtcdEndpoint endpoint, TlsHandshake handshake, byte[] request, CancellationToken cancellation)
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, bool offersHttp2, byte[] request, CancellationToken cancellation)
     {
-        await using TlsStream stream = await TlsStream.OpenAsync(endpoint, handshake, cancellation);
+        await using TlsStream stream = await OpenTlsAsync(endpoint, credentials, offersHttp2, cancellation);
         try
         {
             await stream.WriteAsync(request, cancellation);

@@ -10,7 +10,7 @@ internal sealed record EtcdEndpoint
     /// <param name="dial">Connects to the URL's host and port, for example through SSH; null for a direct TCP connection. In both cases,
     /// the server certificate must be valid for the URL's host.</param>
     /// <exception cref="EtcdTopologyException"><c>EtcdClientUrlInvalid</c>: the URL is not https, or has a path, query or user.</exception>
-    public EtcdEndpoint(Uri clientUrl, Func<string, int, CancellationToken, Task<Stream>>? dial = null)
+    public EtcdEndpoint(Uri clientUrl, Dialer? dial = null)
     {
         if (!clientUrl.IsAbsoluteUri || clientUrl.Scheme != Uri.UriSchemeHttps || HasMoreThanHostAndPort(clientUrl))
         {
@@ -21,15 +21,26 @@ internal sealed record EtcdEndpoint
         Dial = dial;
     }
 
+    public delegate Task<Stream> Dialer(string host, int port, CancellationToken cancellationToken);
+
     public Uri ClientUrl { get; }
 
-    public Func<string, int, CancellationToken, Task<Stream>>? Dial { get; }
+    public Dialer? Dial { get; }
+
+    /// <summary>Chooses how to connect in <see cref="OpenAsync"/>; null if there is only one way.</summary>
+    public EtcdPath? Path { get; init; }
 
     /// <summary>Returns the URL as etcdctl prints it, without a trailing slash.</summary>
     public override string ToString() => ClientUrl.GetLeftPart(UriPartial.Authority);
 
     /// <summary>The host name or IP address in the client URL. An IPv6 address has no brackets.</summary>
     internal string Host => ClientUrl.IdnHost.Trim('[', ']');
+
+    /// <summary>Runs a TLS handshake on the first way that leads to the port.</summary>
+    /// <param name="open">Must change nothing, because it may run more than once. A result that is not used is disposed of.</param>
+    /// <exception cref="EtcdConnectionException">The port cannot be reached, or the handshake has failed.</exception>
+    internal Task<T> OpenAsync<T>(Func<EtcdEndpoint, CancellationToken, Task<T>> open, CancellationToken cancellationToken)
+        => Path?.OpenAsync(open, cancellationToken) ?? open(this, cancellationToken);
 
     /// <summary>Opens a connection without TLS.</summary>
     /// <exception cref="EtcdConnectionException">The endpoint is unreachable.</exception>
@@ -41,11 +52,11 @@ internal sealed record EtcdEndpoint
         }
         catch (Exception error) when (error is SocketException or EtcdHaException or OperationCanceledException)
         {
-            throw new EtcdConnectionException(ConnectionFault.OfDial(error, Host, ClientUrl.Port), error);
+            throw ConnectionFault.OfDial(error, Host, ClientUrl.Port);
         }
     }
 
-    private static async Task<Stream> DialTcpAsync(string host, int port, CancellationToken cancellation)
+    internal static async Task<Stream> DialTcpAsync(string host, int port, CancellationToken cancellation)
     {
         IPAddress[] addresses = await ResolveAsync(host, cancellation);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -78,7 +89,7 @@ internal sealed record EtcdEndpoint
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
-            throw new EtcdConnectionException(ConnectionFault.OfLookup(error, host), error);
+            throw ConnectionFault.OfLookup(error, host);
         }
     }
 

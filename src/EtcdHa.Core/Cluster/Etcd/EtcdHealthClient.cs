@@ -21,6 +21,11 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private static readonly TimeSpan RefusalTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SnapshotIdleTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>Checks whether a request has failed only because its time, or etcd's own, ran out.</summary>
+    public static bool IsTimeout(EtcdClusterException error) => error.InnerException
+        is OperationCanceledException or EtcdConnectionException { TimedOutAt: not null }
+        or RpcException { StatusCode: StatusCode.Unavailable or StatusCode.DeadlineExceeded };
+
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
@@ -36,15 +41,24 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         {
             using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
             row = row with { CertificateNotAfter = connection.CertificateNotAfter };
-            Task<ReadOutcome> read = ReadAsync(connection, start, limit.Token);
+            Task<ReadOutcome> read = ReadAsync(connection, start, timeout, limit.Token);
             (StatusResponse? status, string refusal) = await LatestStatusAsync(connection, read, start, timeout, limit.Token);
             ReadOutcome outcome = await read;
             cancellationToken.ThrowIfCancellationRequested();
 
+            // Without its status, a member cannot be assigned to a cluster, and would look like a second one.
+            if (outcome.Error is null && status is null && refusal.Length == 0)
+            {
+                bool isLate = deadline.IsCancellationRequested;
+                outcome = new(outcome.Took, isLate ? $"{ConnectionFault.NoAnswer(timeout)} (status)" : "connection lost", TimedOut: isLate);
+            }
+
+            // A member that follows a leader, but is too slow for the read, has not shown that the quorum is lost.
+            bool isSlow = outcome.TimedOut && status is not { Leader: 0 };
             bool? hasQuorum = outcome switch
             {
                 { Error: null, IsLearner: false } => true,
-                _ when status is null => null,
+                _ when status is null || isSlow => null,
                 _ => false,
             };
             row = EtcdStatus.AddTo(row with { Took = outcome.Took, StatusError = refusal, HasQuorum = hasQuorum }, status);
@@ -55,7 +69,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                     return row.LeaderId is null ? row with { Error = NoLeader } : row with { Healthy = true };
                 }
 
-                return await WithAlarmsAsync(row, connection, limit.Token, cancellationToken);
+                return await WithAlarmsAsync(row, connection, timeout, limit.Token, cancellationToken);
             }
 
             string error = outcome.Error;
@@ -70,7 +84,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            return row with { Error = error };
+            return row with { Error = error, HasTimedOut = isSlow, IsSlow = isSlow };
         }
         catch (EtcdConnectionException error)
         {
@@ -78,7 +92,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             return row with
             {
                 Took = Stopwatch.GetElapsedTime(start),
-                Error = error.Message,
+                Error = error.Describe(timeout),
+                HasTimedOut = error.TimedOutAt is not null,
+                IsSlow = error.Tls == TlsFailure.TimedOut,
                 HasHandshakeTimedOut = error.Tls == TlsFailure.TimedOut,
                 IsClientRefused = error.IsClientRefused,
             };
@@ -148,7 +164,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
                 return received;
             },
-            cancellationToken);
+            cancellationToken,
+            SnapshotIdleTimeout);
 
     public Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
@@ -165,7 +182,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     private async Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout, EtcdError errorId, string what,
-        Func<EtcdConnection, CancellationToken, Task<T>> query, CancellationToken cancellationToken)
+        Func<EtcdConnection, CancellationToken, Task<T>> query, CancellationToken cancellationToken, TimeSpan? idleTimeout = null)
     {
         TimeSpan timeout = commandTimeout ?? DefaultCommandTimeout;
         using CancellationTokenSource deadline = Deadline(timeout, cancellationToken);
@@ -174,17 +191,19 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         Exception cause;
         try
         {
-            using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
+            using var opening = CancellationTokenSource.CreateLinkedTokenSource(limit.Token);
+            opening.CancelAfter(idleTimeout ?? Timeout.InfiniteTimeSpan);
+            using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, opening.Token);
             return await query(connection, limit.Token);
         }
         catch (EtcdConnectionException error)
         {
-            reason = error.Message;
+            reason = error.Describe(idleTimeout ?? timeout);
             cause = error;
         }
         catch (OperationCanceledException error)
         {
-            reason = $"{ConnectionFault.TooLate} ({what})";
+            reason = $"{ConnectionFault.NoAnswer(idleTimeout ?? timeout)} ({what})";
             cause = error;
         }
         catch (RpcException error)
@@ -210,7 +229,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     /// Checks health with a linearizable read, or a serializable one on a learner, and retries during an election. The read only counts
     /// keys, so it never fetches a value that a user stored.
     /// </summary>
-    private static async Task<ReadOutcome> ReadAsync(EtcdConnection connection, long start, CancellationToken cancellation)
+    private static async Task<ReadOutcome> ReadAsync(
+        EtcdConnection connection, long start, TimeSpan timeout, CancellationToken cancellation)
     {
         var request = new RangeRequest { Key = ByteString.CopyFromUtf8("health"), CountOnly = true };
         while (true)
@@ -238,7 +258,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             }
             catch (OperationCanceledException)
             {
-                return new ReadOutcome(Stopwatch.GetElapsedTime(start), ConnectionFault.TooLate, TimedOut: true);
+                return new ReadOutcome(Stopwatch.GetElapsedTime(start), ConnectionFault.NoAnswer(timeout), TimedOut: true);
             }
             catch (RpcException error)
             {
@@ -284,7 +304,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     // A member that does not implement the alarm API counts as having no alarms.
     private static async Task<EtcdEndpointHealth> WithAlarmsAsync(
-        EtcdEndpointHealth row, EtcdConnection connection, CancellationToken limit, CancellationToken cancellation)
+        EtcdEndpointHealth row, EtcdConnection connection, TimeSpan timeout, CancellationToken limit, CancellationToken cancellation)
     {
         try
         {
@@ -303,8 +323,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         catch (Exception error) when (error is RpcException or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            string reason = error is RpcException refusal ? Text(refusal) : ConnectionFault.TooLate;
-            return row with { Error = $"Unable to fetch the alarm list: {reason}" };
+            string reason = error is RpcException refusal ? Text(refusal) : ConnectionFault.NoAnswer(timeout);
+            bool isSlow = error is OperationCanceledException;
+            return row with { Error = $"Unable to fetch the alarm list: {reason}", HasTimedOut = isSlow, IsSlow = isSlow };
         }
     }
 

@@ -1,9 +1,10 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>Formats text as etcdctl does, for users and scripts that compare or parse etcdctl's output.</summary>
-internal static class EtcdHealthText
+internal static partial class EtcdHealthText
 {
     /// <summary>The prefix of etcdctl's error for active alarms. The alarm names follow.</summary>
     public const string ActiveAlarms = "Active Alarm(s): ";
@@ -15,9 +16,10 @@ internal static class EtcdHealthText
         ? $"{row.Endpoint} is healthy: successfully committed proposal: took = {Duration(row.Took)}"
         : $"{row.Endpoint} is unhealthy: failed to commit proposal: {Error(row)}";
 
-    /// <summary>A list of alarms ends with a space, as in etcdctl.</summary>
-    internal static string Error(EtcdEndpointHealth row) =>
-        row.Error.StartsWith(ActiveAlarms, StringComparison.Ordinal) ? row.Error.TrimEnd() + ' ' : row.Error;
+    /// <summary>As in etcdctl, a list of alarms ends with a space, and a timeout has Go's words.</summary>
+    internal static string Error(EtcdEndpointHealth row) => row.Error.StartsWith(ActiveAlarms, StringComparison.Ordinal)
+        ? row.Error.TrimEnd() + ' '
+        : NoAnswer().Replace(row.Error, "context deadline exceeded");
 
     /// <summary>Formats a duration like Go's <c>time.Duration</c>, such as <c>12.1ms</c> or <c>1m0.5s</c>.</summary>
     public static string Duration(TimeSpan time) => Duration((Int128)time.Ticks * TimeSpan.NanosecondsPerTick);
@@ -88,4 +90,7 @@ internal static class EtcdHealthText
             .TrimEnd('0');
         return fraction.Length == 0 ? $"{value / unit}" : $"{value / unit}.{fraction}";
     }
+
+    [GeneratedRegex("no answer within [0-9.]+ s", RegexOptions.CultureInvariant)]
+    private static partial Regex NoAnswer();
 }

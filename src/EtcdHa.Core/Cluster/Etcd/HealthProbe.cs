@@ -9,23 +9,23 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>The client credentials and the timeout for requests to members.</summary>
-/// <param name="Timeout">The timeout for a response, including the SSH login.</param>
-internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Timeout);
-
-/// <summary>Sends requests to etcd members, either directly from the workstation or through SSH tunnels.</summary>
-/// <param name="through">The pool of SSH connections to use for the tunnels; null to connect directly.</param>
-/// <param name="from">The SSH host through which all members are contacted; null to contact each member through its own host.</param>
-/// <param name="directFirst">Whether SSH is used only for members that do not respond to a direct connection.</param>
-internal sealed class HealthProbe(
-    IEtcdHealthClient client, ISshConnector? through, SshTargetResolver targets, EtcdSshTarget? from = null, bool directFirst = false)
+/// <param name="Timeout">The timeout for a response. An SSH login counts only if the host is silent.</param>
+internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Timeout)
 {
-    // Short, so that there is time left to retry through SSH if a firewall drops the packets.
-    public static readonly TimeSpan DirectTimeout = TimeSpan.FromSeconds(3);
+    /// <summary>How much longer a health check waits for a slow login. By default, only the SSH connect timeout applies.</summary>
+    public TimeSpan LoginTimeout { get; init; } = System.Threading.Timeout.InfiniteTimeSpan;
 
+    /// <summary>The least timeout of the requests that follow a health check.</summary>
+    public TimeSpan RequestTimeout { get => field > Timeout ? field : Timeout; init; }
+}
+
+/// <summary>Sends requests to etcd members on a route.</summary>
+internal sealed class HealthProbe(IEtcdHealthClient client, EtcdRoute route)
+{
     // Hashing reads every key of a database that may be as large as 8 GiB, etcd's recommended maximum.
     private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(5);
 
-    private readonly ConcurrentDictionary<string, bool> _needsTunnel = new(StringComparer.Ordinal);
+    public EtcdRoute Route => route;
 
     /// <summary>Checks the health of one member. An unreachable host produces an unhealthy result, not an exception.</summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
@@ -55,7 +55,7 @@ internal sealed class HealthProbe(
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
             // Query through all hosts in parallel, so that an unresponsive host causes no delay.
-            IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
+            IEnumerable<EtcdMember> hosts = topology.Members.Take(route.Connector is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)
             {
@@ -82,7 +82,7 @@ internal sealed class HealthProbe(
         => CallAsync(
             topology,
             member,
-            endpoint => client.ListMembersAsync(endpoint, access.Credentials, access.Timeout, cancellationToken),
+            endpoint => client.ListMembersAsync(endpoint, access.Credentials, access.RequestTimeout, cancellationToken),
             cancellationToken);
 
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
@@ -146,29 +146,17 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
-    /// <summary>
-    /// Returns the expiry time of the certificate on a member's peer port; null if the member presents no certificate before
-    /// <paramref name="cancellationToken"/> is canceled.
-    /// </summary>
+    /// <summary>Returns the expiry time of the certificate on a member's peer port.</summary>
     /// <param name="via">The member from whose host an SSH tunnel connects to the peer port.</param>
-    public async Task<DateTimeOffset?> PeerCertificateNotAfterAsync(
+    /// <exception cref="EtcdConnectionException">The member presented no certificate before the cancellation.</exception>
+    public async Task<DateTimeOffset> PeerCertificateNotAfterAsync(
         EtcdTopology topology, EtcdMember member, EtcdMember via, EtcdAccess access, CancellationToken cancellationToken)
     {
-        try
-        {
-            string pem = await CallAsync(
-                topology,
-                via,
-                endpoint => ServedCertificate.ReadAsync(
-                    new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials, cancellationToken),
-                cancellationToken);
-            using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
-            return certificate.NotAfter.ToUniversalTime();
-        }
-        catch (Exception e) when (e is EtcdConnectionException or EtcdSshException or OperationCanceledException)
-        {
-            return null;
-        }
+        // The peer port is often closed to the workstation although the client port is open. That is no reason to log in.
+        await using EtcdPath path = (route with { FallsBack = false }).To(topology, via, new(member.PeerUrl(topology)));
+        string pem = await ServedCertificate.ReadAsync(path.Endpoint, access.Credentials, cancellationToken);
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
+        return certificate.NotAfter.ToUniversalTime();
     }
 
     /// <summary>Returns a member's command-line arguments; empty if the member does not report them in time.</summary>
@@ -206,86 +194,43 @@ internal sealed class HealthProbe(
     /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task<T> CallAsync<T>(
         EtcdTopology topology, EtcdMember member, EtcdCall<T> call, EtcdAccess access, CancellationToken cancellationToken)
-        => CallAsync(
-            topology, member, endpoint => client.CallAsync(endpoint, access.Credentials, call, cancellationToken), cancellationToken);
+    {
+        EtcdCall<T> patient = call.Timeout < access.RequestTimeout ? call with { Timeout = access.RequestTimeout } : call;
+        return CallAsync(
+            topology, member, endpoint => client.CallAsync(endpoint, access.Credentials, patient, cancellationToken), cancellationToken);
+    }
 
     private async Task<T> CallAsync<T>(
         EtcdTopology topology, EtcdMember member, Func<EtcdEndpoint, Task<T>> call, CancellationToken cancellationToken)
     {
-        var url = new Uri(member.ClientUrl(topology));
-        if (through is null || (directFirst && !_needsTunnel.ContainsKey(member.Name)))
-        {
-            return await call(new EtcdEndpoint(url));
-        }
-
-        await using ISshTransport host = await through.ConnectAsync(Target(topology, member), cancellationToken);
-        return await call(new EtcdEndpoint(url, host.ConnectAsync));
+        await using EtcdPath path = route.To(topology, member, new(member.ClientUrl(topology)));
+        await path.PrepareAsync(cancellationToken);
+        return await call(path.Endpoint);
     }
 
     private async Task<EtcdEndpointHealth> QueryAsync(
         EtcdTopology topology, EtcdMember host, Uri url, EtcdAccess access, CancellationToken cancellationToken)
     {
-        EtcdEndpointHealth? direct = null;
-        if (through is null || (directFirst && !_needsTunnel.ContainsKey(host.Name)))
+        await using EtcdPath path = route.To(topology, host, url);
+        EtcdEndpointHealth row = await client.CheckAsync(path.Endpoint, access.Credentials, access.Timeout, cancellationToken);
+        bool hasLostTime = row.HasTimedOut && path.LoginTime > access.Timeout / 5;
+        if (hasLostTime && await path.FinishLoginAsync(access.LoginTimeout, cancellationToken))
         {
-            TimeSpan time = through is null || access.Timeout < DirectTimeout ? access.Timeout : DirectTimeout;
-            direct = await client.CheckAsync(new EtcdEndpoint(url), access.Credentials, time, cancellationToken);
-            if (through is null || direct.MemberId is not null)
-            {
-                return direct;
-            }
+            row = await client.CheckAsync(path.Endpoint, access.Credentials, access.Timeout, cancellationToken);
+        }
+        else if (row.Healthy && path.From is not null)
+        {
+            row = row with { Took = row.Took - path.LoginTime };
         }
 
-        EtcdEndpointHealth other = await QueryThroughAsync(topology, host, url, access, cancellationToken);
-        if (direct is not null && other.MemberId is not null)
+        return row with
         {
-            _needsTunnel[host.Name] = true;
-        }
-
-        return other is { MemberId: null, IsClientRefused: false } && direct is not null ? direct : other;
+            From = path.From,
+            IsRouteBlocked = path.IsBlocked,
+            IsSlow = row.IsSlow || (row.HasTimedOut && path is { IsLoggedIn: true, IsBlocked: false }),
+        };
     }
-
-    private async Task<EtcdEndpointHealth> QueryThroughAsync(
-        EtcdTopology topology, EtcdMember member, Uri url, EtcdAccess access, CancellationToken cancellationToken)
-    {
-        long start = Stopwatch.GetTimestamp();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(access.Timeout);
-        string? host = null;
-        string error;
-        try
-        {
-            ResolvedSshTarget target = Target(topology, member);
-            host = target.ToString();
-            await using ISshTransport connection = await through!.ConnectAsync(target, limit.Token);
-            TimeSpan left = access.Timeout - Stopwatch.GetElapsedTime(start);
-            EtcdEndpoint endpoint = new(url, connection.ConnectAsync);
-            if (left <= TimeSpan.Zero)
-            {
-                throw new OperationCanceledException();
-            }
-
-            EtcdEndpointHealth row = await client.CheckAsync(endpoint, access.Credentials, left, cancellationToken);
-            return row with { From = host };
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            error = $"{ConnectionFault.TooLate} (SSH connection to {host})";
-        }
-        catch (EtcdSshException e)
-        {
-            error = e.Id == EtcdError.SshJumpForwardingRefused ? $"{e.Message} {ForwardingHint}" : e.Message;
-        }
-
-        return Failed(url.GetLeftPart(UriPartial.Authority), error) with { Took = Stopwatch.GetElapsedTime(start), From = host };
-    }
-
-    /// <summary>Names the settings that forbid a tunnel to etcd's port.</summary>
-    public static string ForwardingHint => "Check AllowTcpForwarding and DisableForwarding in the host's sshd_config";
 
     private static EtcdEndpointHealth Failed(string endpoint, string error)
         => new() { Endpoint = endpoint, Healthy = false, Took = default, Error = error };
-
-    private ResolvedSshTarget Target(EtcdTopology topology, EtcdMember member)
-        => from is null ? targets.Resolve(member, topology) : targets.Resolve(from, topology);
 }

@@ -12,7 +12,10 @@ internal static class ServedCertificate
     /// <param name="client">The client certificate to present, so that etcd does not log a rejected connection; null for none.</param>
     /// <exception cref="EtcdConnectionException">The server presented no certificate, or <paramref name="cancellation"/> was
     /// canceled.</exception>
-    public static async Task<string> ReadAsync(EtcdEndpoint endpoint, EtcdClientCredentials? client, CancellationToken cancellation)
+    public static Task<string> ReadAsync(EtcdEndpoint endpoint, EtcdClientCredentials? client, CancellationToken cancellation)
+        => endpoint.OpenAsync((way, token) => ShakeHandsAsync(way, client, token), cancellation);
+
+    private static async Task<string> ShakeHandsAsync(EtcdEndpoint endpoint, EtcdClientCredentials? client, CancellationToken cancellation)
     {
         var handshake = TlsHandshake.Unverified(endpoint.Host, client);
         try

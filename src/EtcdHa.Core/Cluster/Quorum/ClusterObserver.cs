@@ -21,6 +21,11 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     // A login that takes longer continues in the background, and the next observation uses that connection.
     private static readonly TimeSpan HostTimeout = EtcdHealthClient.DefaultCommandTimeout;
 
+    // The quorum rule checks the hosts of the disrupted members, so a slow one must not be left out.
+    private static readonly TimeSpan DisruptedHostTimeout = TimeSpan.FromSeconds(60);
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
     private (ClusterView View, long At)? _last;
 
     /// <summary>Restarts the measurement of how long the cluster has been stable.</summary>
@@ -41,7 +46,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     {
         long at = clock.GetTimestamp();
         var seen = new ConcurrentDictionary<string, HostEtcd>(StringComparer.Ordinal);
-        Task early = ObserveHostAsync(disrupted, seen, cancellationToken);
+        Task early = ObserveHostAsync(disrupted, DisruptedHostTimeout, seen, cancellationToken);
         Task<IReadOnlyList<EtcdEndpointHealth>> healthCheck = health.CheckAsync(topology, cancellationToken);
         IEnumerable<EtcdMember> others = topology.Members.Except(disrupted);
         if (await Task.WhenAny(healthCheck, Task.Delay(PromptResponseTime, clock, cancellationToken)) == healthCheck)
@@ -50,12 +55,20 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
             others = others.Where(m => answers.First(r => r.Member == m).MemberId is null);
         }
 
-        await Task.WhenAll(early, ObserveHostAsync(others, seen, cancellationToken));
+        await Task.WhenAll(early, ObserveHostAsync(others, HostTimeout, seen, cancellationToken));
         ClusterView view = await ViewOfAsync(await healthCheck, seen, cancellationToken);
         view = view.After(_last?.View, _last is { } last ? clock.GetElapsedTime(last.At, at) : default);
         _last = (view, at);
         return view;
     }
+
+    /// <summary>
+    /// Queries every member, and inspects the hosts of <paramref name="hostsOf"/>. If the cluster <see cref="ClusterView.IsTooSlow"/>,
+    /// retries for 30 s. For callers that observe only once.
+    /// </summary>
+    public Task<ClusterView> ObservePatientlyAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
+        => new Poll(clock, Patience, PromptResponseTime).UntilAsync(
+            () => ObserveAsync(hostsOf, cancellationToken), view => !view.IsTooSlow, cancellationToken);
 
     /// <summary>Finds the cluster ID and reads the member list. No other code does this for a topology.</summary>
     /// <param name="rows">The health check of each member of the topology.</param>
@@ -271,7 +284,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
 
     // A host that cannot be inspected gets no entry, and the quorum guard treats it as unsafe.
     private Task ObserveHostAsync(
-        IEnumerable<EtcdMember> members, ConcurrentDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
+        IEnumerable<EtcdMember> members, TimeSpan timeout, ConcurrentDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
     {
         if (hosts is null)
         {
@@ -280,7 +293,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
 
         return Task.WhenAll(members.Select(async member =>
         {
-            if (await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTimeout, cancellationToken) is { } host)
+            if (await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), timeout, cancellationToken) is { } host)
             {
                 seen[member.Name] = host;
             }

@@ -46,6 +46,9 @@ internal sealed record ClusterView
     public bool IsNothingRunning => Quorum is { IsMemberListKnown: false, Serving: 0, Unknown: 0 }
         && Quorum.Topology.Members.All(IsDown);
 
+    /// <summary>Whether no member has answered a read in time, although one reports a leader. The quorum is then unknown.</summary>
+    public bool IsTooSlow => Quorum.Serving == 0 && Answers.Any(row => row is { IsSlow: true, LeaderId: not null });
+
     public static ClusterView NotQueried(EtcdTopology topology, string reason) => new()
     {
         Hosts = new Dictionary<string, HostEtcd>(),

@@ -13,12 +13,12 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class HostCredentials
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
-
     /// <summary>Returns the credentials of the first reachable host that has them; null if none has.</summary>
     /// <param name="only">The name of the only certificate to accept; null to accept any client certificate.</param>
+    /// <param name="timedOut">Receives the error of each host that has not answered in time.</param>
     public static async Task<EtcdClientCredentials?> FindAsync(
-        ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken, string? only = null)
+        ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken, string? only = null,
+        Action<EtcdHaException>? timedOut = null)
     {
         // Query the connected hosts first, one at a time. A parallel search cancels the remaining queries, and that would close their SSH
         // connections.
@@ -50,14 +50,31 @@ internal static class HostCredentials
         {
             try
             {
-                HostSession session = await hosts.OpenAsync(member, token);
+                HostSession session = await hosts.OpenUnlessSilentAsync(member, token);
                 return await ReadAsync(session, CertificateFile.OfMember(topology, member), token, only);
+            }
+            catch (EtcdHaException e) when (e.Id is EtcdError.RemoteCommandTimeout or EtcdError.SshConnectTimeout or EtcdError.SshNoAnswer)
+            {
+                timedOut?.Invoke(e);
+                return null;
             }
             catch (Exception e) when (e is EtcdSshException or EtcdHostException or EtcdSudoException or OperationCanceledException)
             {
                 return null;
             }
         }
+    }
+
+    /// <summary>Like <see cref="FindAsync"/>, for a workstation that has no key of its own.</summary>
+    /// <param name="missing">The error to throw if the hosts have no key either.</param>
+    /// <exception cref="EtcdCertificateException"><paramref name="missing"/>, or <c>ClientCertificateNotRead</c>.</exception>
+    public static async Task<EtcdClientCredentials> RequireAsync(
+        ClusterHosts hosts, EtcdTopology topology, EtcdCertificateException missing, CancellationToken cancellationToken,
+        string? only = null)
+    {
+        EtcdHaException? timeout = null;
+        return await FindAsync(hosts, topology, cancellationToken, only, error => timeout = error)
+            ?? throw (timeout is null ? missing : new(timeout, EtcdError.ClientCertificateNotRead, timeout.Message.TrimEnd('.')));
     }
 
     /// <summary>Returns null unless the host has a client certificate whose key and CA are readable too.</summary>
@@ -77,7 +94,8 @@ internal static class HostCredentials
 
             """;
         RemoteOutput output = await session.RunAsync(
-            "read a client certificate", Function + string.Concat(pairs) + "exit 1\n", Timeout, cancellationToken, repeatable: true);
+            "read a client certificate", Function + string.Concat(pairs) + "exit 1\n", RemoteScript.DefaultTimeout, cancellationToken,
+            repeatable: true);
         string[] texts = output.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return output.ExitCode == 0 && texts is [var ca, var certificate, var key]
             ? EtcdClientCredentials.Of(Text(ca), Text(certificate), Convert.FromBase64String(key))

@@ -168,9 +168,9 @@ internal sealed class MemberRecovery(
                     && (m.Member?.Name == member.Name || healthyBefore.Contains(m.Name))),
             ];
 
-            // A member that did not report its status before may already have had the alarm.
+            // Without a list of the alarms from before, an alarm may be old.
             bool wereAlarmsKnown = before.Quorum.Members
-                .Any(m => m.Health is { StatusError.Length: 0 } and ({ Healthy: true } or { Version: not null }));
+                .Any(m => m.Health is { StatusError.Length: 0, HasQuorum: true } and ({ Healthy: true } or { Alarms.Count: > 0 }));
             string raised = isOldManifest || !wereAlarmsKnown ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
             if (raised.Length > 0)
             {

@@ -15,8 +15,6 @@ internal sealed class QuorumGuard(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, OperationSettings settings, OperationLog log,
     TimeProvider clock)
 {
-    private static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(10);
-
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
     private readonly PollSchedule _polls = new(settings, clock);
     private ClusterView? _lost;
@@ -52,7 +50,7 @@ internal sealed class QuorumGuard(
     {
         EtcdHostException?[] refusals = await Task.WhenAll(members.Select(async member =>
         {
-            HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTimeout, cancellationToken);
+            HostEtcd? host = await hosts.QueryIfReachableAsync(member, HostEtcd.Query(topology, member), cancellationToken);
             return host is null ? null : check(hosts.NameOf(member), topology, member, host);
         }));
         if (Array.Find(refusals, r => r is not null) is { } refusal)

@@ -81,6 +81,9 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
 
     public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
 
+    /// <summary>Checks whether the command cannot do without a member's present host.</summary>
+    public virtual bool NeedsHost(EtcdMember member) => IsTarget(member) && Operation != ClusterOperation.RemoveMember;
+
     /// <summary>Returns an error if a stacked member could not start. EtcdHa sets up no node, and does not start its kubelet.</summary>
     protected static EtcdHostException? NodeRefusal(ClusterFacts facts, IEnumerable<EtcdMember> members)
     {

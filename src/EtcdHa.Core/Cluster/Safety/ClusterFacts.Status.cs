@@ -10,6 +10,8 @@ namespace EtcdHa.Core.Cluster.Safety;
 // The running cluster. ClusterFacts.cs has the hosts, and decides which cluster they belong to.
 internal sealed partial record ClusterFacts
 {
+    public static readonly TimeSpan LongestTimeout = TimeSpan.FromMinutes(5);
+
     /// <summary>What etcd reported. See <see cref="With"/>.</summary>
     public ClusterView View { get => field ?? ClusterView.NotQueried(Topology, "etcd was not queried"); private init; }
 
@@ -25,8 +27,23 @@ internal sealed partial record ClusterFacts
     /// <summary>Why nothing could be observed, for example because the staging folder is unreadable; normally null.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>Whether etcd was queried through SSH tunnels.</summary>
-    public bool IsThroughSsh { get; init; }
+    /// <summary>The members that answer through an SSH tunnel, but not directly.</summary>
+    public IReadOnlyList<EtcdMember> Tunneled { get; init; } = [];
+
+    /// <summary>The time that the status was given; null for the facts of a change.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>The members whose hosts did not answer in time, whether dead or slow.</summary>
+    public IReadOnlyList<EtcdMember> TimedOutHosts { get; init; } = [];
+
+    /// <summary>The members whose hosts accept connections, but are too slow for the inspection or for the health check.</summary>
+    public IReadOnlyList<EtcdMember> SlowHosts { get; init; } = [];
+
+    /// <summary>Whether the time ran out before all facts were read.</summary>
+    public bool IsCutOff { get; init; }
+
+    /// <summary>Whether facts are missing only for lack of time. A host that is too slow even for five minutes counts as lost.</summary>
+    public bool ShouldWaitLonger => Timeout < LongestTimeout && (IsCutOff || SlowHosts.Count > 0 || View.IsTooSlow);
 
     /// <summary>Null unless the topology and the staging folder disagree.</summary>
     public EtcdHaException? StagingError { get; init; }
@@ -42,7 +59,7 @@ internal sealed partial record ClusterFacts
     /// <summary>The members whose running etcd reports the flag --force-new-cluster.</summary>
     public IReadOnlyList<EtcdMember> ForcingNewCluster { get; init; } = [];
 
-    /// <summary>The earliest expiry among the CA in the staging folder and the certificates on the peer ports; null if unknown.</summary>
+    /// <summary>The earliest expiry of the trusted CA and the certificates on the peer ports; null if no member has answered.</summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
 
     public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
@@ -237,6 +254,10 @@ internal sealed partial record ClusterFacts
     /// <summary>Checks whether all voters except the given member are healthy.</summary>
     public bool AreOthersHealthy(EtcdMember member)
         => Quorum.Members.All(m => m.IsLearner || m.Member?.Name == member.Name || m.ServingState == EtcdServingState.Serving);
+
+    /// <summary>Checks whether a member's etcd runs, but can be reached neither directly nor through SSH.</summary>
+    public bool IsRouteBlocked(EtcdMember member)
+        => HostOf(member) is { Etcd.Own.Count: > 0 } && View.Find(member) is { Health.IsRouteBlocked: true };
 
     /// <summary>Checks whether etcd panics on the member's data.</summary>
     public bool IsDamaged(EtcdMember member) => HostOf(member)?.IsDamaged == true;

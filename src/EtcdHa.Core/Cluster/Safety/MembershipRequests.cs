@@ -172,6 +172,8 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
 
     public MemberChangeRecord Record => new(MemberAction.Repair, Member.Name, ChangesHost ? Repaired.Address : null);
 
+    public override bool NeedsHost(EtcdMember member) => IsTarget(member) && !ChangesHost;
+
     private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
 
     /// <summary>Returns what is wrong with the data of a healthy member; null if the member is unhealthy or its data is intact.</summary>

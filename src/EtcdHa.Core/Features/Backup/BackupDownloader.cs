@@ -29,7 +29,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
         await context.ForEachHostAsync(sources, async (member, token) =>
         {
-            HostSession session = await context.Hosts.OpenAsync(member, token);
+            HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
             found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 

@@ -83,7 +83,7 @@ internal sealed class BackupInspector(ClusterContext context)
         await context.With(warningEvents).ForEachHostAsync(context.Topology.Members, async (member, token) =>
         {
             string caPath = member.PathOf(context.Topology, KubeadmCertificates.CaCertificateFile);
-            HostSession session = await context.Hosts.OpenAsync(member, token);
+            HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
             HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);
             HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query, ClusterRecord.Query, ScheduledBackup.Query], token);
             found.Answers.Add((member, answer));

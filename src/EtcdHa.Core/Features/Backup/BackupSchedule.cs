@@ -30,7 +30,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         {
             try
             {
-                HostSession session = await hosts.OpenAsync(member, limit.Token);
+                HostSession session = await hosts.OpenUnlessSilentAsync(member, limit.Token);
                 return Row(member, await session.QueryAsync(ScheduledBackups.Query(topology, member), limit.Token), now);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -146,7 +146,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
 
         ScheduledBackups?[] found = await Task.WhenAll(
-            members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTimeout, cancellationToken)));
+            members.Select(m => context.Hosts.QueryIfReachableAsync(m, ScheduledBackups.Query(current, m), cancellationToken)));
         var claim = MostHosts.Say(found.OfType<ScheduledBackups>(), host => host.IsEnabled ? host.Settings : null, current.Members.Count);
         if (claim is { IsMajority: true, Value: { Copy: null } schedule })
         {

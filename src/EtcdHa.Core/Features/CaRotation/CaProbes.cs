@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <param name="targetCaClient">Signed by the CA that remains; null if its key is not in the staging folder.</param>
 /// <param name="outgoingCaClient">Signed by the CA that is removed; null if its key is not in the staging folder.</param>
 internal sealed class CaProbes(
-    ClusterHosts hosts, EtcdTopology topology, EtcdClientCredentials? targetCaClient, EtcdClientCredentials? outgoingCaClient)
+    EtcdRoute route, EtcdTopology topology, EtcdClientCredentials? targetCaClient, EtcdClientCredentials? outgoingCaClient)
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
@@ -48,17 +48,7 @@ internal sealed class CaProbes(
 
     private async Task<bool> QueryAsync(EtcdMember member, Uri url, EtcdClientCredentials client, CancellationToken limit)
     {
-        try
-        {
-            using var direct = CancellationTokenSource.CreateLinkedTokenSource(limit);
-            direct.CancelAfter(HealthProbe.DirectTimeout);
-            return await EtcdConnection.IsAcceptedAsync(new EtcdEndpoint(url), client, direct.Token);
-        }
-        catch (EtcdConnectionException)
-        {
-            // Reach the port from the member's own host instead, through SSH.
-            await using ISshTransport host = await hosts.ConnectAsync(member, limit);
-            return await EtcdConnection.IsAcceptedAsync(new EtcdEndpoint(url, host.ConnectAsync), client, limit);
-        }
+        await using EtcdPath path = route.WithoutNote().To(topology, member, url);
+        return await EtcdConnection.IsAcceptedAsync(path.Endpoint, client, limit);
     }
 }

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>Verifies that a member trusts the CAs that it should trust after a rotation phase.</summary>
 internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPhase phase, StagedRotation rotation)
 {
-    private readonly CaProbes _probes = Probes(phase, context.Topology, rotation, context.Hosts);
+    private readonly CaProbes _probes = Probes(phase, context.Topology, rotation, context.Ssh.Route);
 
     /// <summary>Testing whether a member trusts a CA requires that CA's private key.</summary>
     public bool CanProbeBothCas => _probes.HasBothCas;
@@ -48,13 +48,13 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
     };
 
     // From Reissue on, the clients trust only the target CA, so a connection also confirms that the member has a certificate from it.
-    private static CaProbes Probes(EtcdCaRotationPhase phase, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
+    private static CaProbes Probes(EtcdCaRotationPhase phase, EtcdTopology topology, StagedRotation rotation, EtcdRoute route)
     {
         string trust = phase == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;
         CertificateProfile profile =
             KubeadmCertificates.LeafOf(topology, topology.Members[0], KubeadmCertificates.HealthcheckClientName);
         return new(
-            hosts, topology, ClientCertificateFiles.CreateTemporary(rotation.Target, trust, profile),
+            route, topology, ClientCertificateFiles.CreateTemporary(rotation.Target, trust, profile),
             ClientCertificateFiles.CreateTemporary(rotation.Outgoing, trust, profile));
     }
 }

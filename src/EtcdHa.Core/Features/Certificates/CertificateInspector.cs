@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host;
@@ -16,13 +17,11 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
     /// Reports a member's certificates from its files and from TLS handshakes. If one source is unreachable, the other is still reported.
     /// </summary>
     /// <param name="place">A template with the values that all reported certificates share, such as the member.</param>
-    /// <param name="directFirst">Whether to try a direct connection to the etcd ports before SSH.</param>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
     public async Task InspectMemberAsync(
-        EtcdCertificateStatus place, Func<ResolvedSshTarget> host, bool directFirst, Action<EtcdCertificateStatus> found)
+        EtcdCertificateStatus place, Func<ResolvedSshTarget> host, EtcdRoute route, Action<EtcdCertificateStatus> found)
     {
-        Task<IReadOnlyList<PresentedCertificate>> shown =
-            new ServedCertificates(connector, directFirst).ReadAsync(place.Topology, place.Member!, host, limit);
+        Task<IReadOnlyList<PresentedCertificate>> shown = new ServedCertificates(route).ReadAsync(place.Topology, place.Member!, limit);
         ObservedCertificates? files = null;
         try
         {

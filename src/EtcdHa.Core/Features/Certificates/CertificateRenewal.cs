@@ -253,7 +253,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
         return await Verifier.PresentsAsync(renewal.Member, renewal.ServedSerials, cancellationToken)
             ? "The old certificates and keys were put back, and the member serves them."
-            : "The old certificates and keys were put back, but the member does not serve them.";
+            : "The old certificates and keys were put back, but it could not be verified that the member serves them.";
     }
 
     private async Task PutBackAsync(EtcdMember member, PreviousCertificates previous, CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ internal sealed class RenewalInspector(ClusterContext context)
 
     private readonly StagingFolder _folder = new(context.StagingPath);
 
-    private ServedCertificates Served => field ??= new(context.Ssh.Connector, directFirst: !context.Topology.ThroughSsh);
+    private ServedCertificates Served => field ??= new(context.Ssh.Route);
 
     /// <summary>Inspects the members, and throws if the renewal cannot succeed.</summary>
     /// <param name="names">kubeadm's file names without the extension, such as <c>etcd/server</c>.</param>
@@ -235,7 +235,7 @@ internal sealed class RenewalInspector(ClusterContext context)
     public async Task<IReadOnlyList<PresentedCertificate>> ReadPresentedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(AnswerTimeout + HealthProbe.DirectTimeout);
-        return await Served.ReadAsync(context.Topology, member, () => context.Hosts.TargetOf(member), limit.Token);
+        limit.CancelAfter(2 * AnswerTimeout);
+        return await Served.ReadAsync(context.Topology, member, limit.Token);
     }
 }

@@ -16,7 +16,7 @@ internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector i
 
     private readonly StagingFolder _folder = new(context.StagingPath);
 
-    private HealthProbe Probe => field ??= context.Ssh.ProbeFor(context.Topology);
+    private HealthProbe Probe => field ??= new(new EtcdHealthClient(), context.Ssh.Route);
 
     public Task<IReadOnlyList<EtcdEndpointHealth>> CheckHealthAsync(EtcdAccess access, CancellationToken cancellationToken)
         => Probe.CheckAllAsync(context.Topology, access, cancellationToken);
@@ -32,23 +32,37 @@ internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector i
             _folder.CaCertificatePath, _folder.CertificatePath(member, Name), _folder.KeyPath(member, Name));
         await using ISshTransport host = await context.Hosts.ConnectAsync(member, cancellationToken);
         Poll poll = context.StartPoll(ServedTimeout);
-        EtcdMember[] refusing = [.. context.Topology.Members.Where(m => m.Name != member.Name)];
+        Dictionary<EtcdMember, bool?> answers = context.Topology.Members.Where(m => m.Name != member.Name)
+            .ToDictionary(m => m, _ => (bool?)null);
         do
         {
-            bool[] refused = await Task.WhenAll(refusing.Select(m => IsRefusedAsync(host, m, peer, cancellationToken)));
-            refusing = [.. refusing.Where((_, i) => refused[i])];
-            if (refusing.Length == 0)
+            EtcdMember[] open = [.. answers.Keys.Where(m => answers[m] != true)];
+            foreach ((EtcdMember other, bool? isAccepted) in open.Zip(await Task.WhenAll(open.Select(IsAcceptedAsync))))
             {
-                return;
+                answers[other] = isAccepted ?? answers[other];
             }
         }
-        while (await poll.NextAsync(cancellationToken));
-        string names = string.Join(", ", refusing.Select(m => m.Name));
-        throw new EtcdCertificateException(EtcdError.PeerCertificateRejected, member, names) { Subject = member };
+        while (answers.Values.Any(isAccepted => isAccepted != true) && await poll.NextAsync(cancellationToken));
+
+        if (NamesOf(false) is { Length: > 0 } refusing)
+        {
+            throw new EtcdCertificateException(EtcdError.PeerCertificateRejected, member, refusing) { Subject = member };
+        }
+
+        if (NamesOf(null) is { Length: > 0 } silent)
+        {
+            context.Events.Warning(
+                $"{member}: it is unknown whether {silent} will accept the new peer certificate, because a test connection through SSH "
+                + "got no answer.");
+        }
+
+        string NamesOf(bool? answer) => string.Join(", ", answers.Where(pair => pair.Value == answer).Select(pair => pair.Key.Name));
+
+        Task<bool?> IsAcceptedAsync(EtcdMember other) => AcceptsAsync(host, other, peer, cancellationToken);
     }
 
-    // False if the other member is unreachable.
-    private async Task<bool> IsRefusedAsync(
+    // Null if the other member does not answer.
+    private async Task<bool?> AcceptsAsync(
         ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -56,12 +70,12 @@ internal sealed class RenewalVerifier(ClusterContext context, RenewalInspector i
         try
         {
             var endpoint = new EtcdEndpoint(new Uri(other.PeerUrl(context.Topology)), host.ConnectAsync);
-            return !await EtcdConnection.IsAcceptedAsync(endpoint, peer, limit.Token);
+            return await EtcdConnection.IsAcceptedAsync(endpoint, peer, limit.Token);
         }
         catch (EtcdConnectionException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return false;
+            return null;
         }
     }
 

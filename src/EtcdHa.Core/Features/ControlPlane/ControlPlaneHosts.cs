@@ -36,7 +36,7 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
         SshAccess ssh = context.Ssh;
         ResolvedSshTarget target = ssh.Targets.Resolve(host, topology);
         HostSession session = await HostSession.OpenAsync(ssh.Connector, target, context.Run, cancellationToken);
-        var probe = new HealthProbe(new EtcdHealthClient(), ssh.Connector, ssh.Targets, host);
+        var probe = new HealthProbe(new EtcdHealthClient(), ssh.Route with { From = host });
         ControlPlaneHost opened = new(
             new(topology, context.StagingPath, session, probe, context.Log, context.Clock),
             new(session, token => ssh.Connector.ConnectAsync(target, token), context.Settings.HealthTimeout, context.Log, context.Clock),

@@ -35,8 +35,6 @@ internal sealed record ImportedCluster(
 /// <param name="context">Its topology is the one that the operator supplied.</param>
 internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey survey)
 {
-    private static readonly TimeSpan KeyTimeout = TimeSpan.FromSeconds(10);
-
     protected ClusterContext Context => context;
 
     protected ClusterSurvey Survey => survey;
@@ -61,7 +59,8 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         {
             HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
             RemoteOutput output = await session.RunAsync(
-                "read the CA's key", $"cat {PosixShell.Quote(host.CaKeyPath)}\n", KeyTimeout, cancellationToken, repeatable: true);
+                "read the CA's key", $"cat {PosixShell.Quote(host.CaKeyPath)}\n", RemoteScript.DefaultTimeout, cancellationToken,
+                repeatable: true);
             byte[] key = output.ExitCode == 0 ? output.Output.ToArray() : [];
             if (key.Length > 0 && CertificateChecks.IsKeyOf(found.Certificates.CaPem, CertificateKey.FromPem(key)))
             {

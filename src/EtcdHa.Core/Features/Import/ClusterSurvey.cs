@@ -35,7 +35,19 @@ internal sealed class ClusterSurvey(
         [.. members.Where(m => !_hosts.ContainsKey(m.Address) && !_failures.ContainsKey(m.Address)).DistinctBy(m => m.Address)],
         context.Settings.ThrottleLimit,
         context.Events with { HostFailed = (member, error) => _failures[member.Address] = error },
-        InspectAsync,
+        async (via, token) =>
+        {
+            await context.Hosts.OpenUnlessSilentAsync(via, token);
+            await InspectAsync(via, token);
+        },
+        cancellationToken);
+
+    /// <summary>Logs in to hosts that will be inspected later, so that the wait for a dead one overlaps with other waits.</summary>
+    public Task ConnectAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
+        [.. members.Where(m => !_hosts.ContainsKey(m.Address) && !_failures.ContainsKey(m.Address))],
+        context.Settings.ThrottleLimit,
+        context.Events with { HostFailed = (member, error) => _failures[member.Address] = error },
+        context.Hosts.OpenUnlessSilentAsync,
         cancellationToken);
 
     public async Task<ObservedHost> InspectAsync(EtcdMember via, CancellationToken cancellationToken)
@@ -109,7 +121,7 @@ internal sealed class ClusterSurvey(
         return answers;
     }
 
-    // Tries each of the member's URLs through SSH, and then directly, because sshd may forbid forwarding.
+    // The host is already connected, and its tunnel cannot lead to another machine with the same address. So the tunnel comes first.
     private async Task<T> QueryAsync<T>(
         ObservedHost host, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> query, CancellationToken cancellationToken)
     {
@@ -118,13 +130,13 @@ internal sealed class ClusterSurvey(
         EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, host.CertificateFiles, cancellationToken)
             ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, host.HostName, host.CertificateFiles[^2].Path);
         List<EtcdHaException> errors = [];
-        var attempts = urls.Select(url => (url, false)).Concat(urls.Where(url => !url.IsLocal).Select(url => (url, true)));
-        foreach ((MemberUrl url, bool isDirect) in attempts)
+        foreach (MemberUrl url in urls)
         {
             EtcdMember endpoint = new(host.Via.Name, url.Host) { SshTarget = host.Via.SshTargetOrDefault(), ClientPort = url.Port };
             try
             {
-                var probe = new HealthProbe(etcd, isDirect ? null : context.Ssh.Connector, context.Ssh.Targets);
+                RouteOrder order = url.IsLocal ? RouteOrder.SshOnly : RouteOrder.SshFirst;
+                var probe = new HealthProbe(etcd, context.Ssh.Route with { Order = order });
                 return await query(probe, endpoint, new(credentials, AnswerTimeout));
             }
             catch (EtcdHaException e) when (e is EtcdClusterException or EtcdSshException)
@@ -133,13 +145,8 @@ internal sealed class ClusterSurvey(
             }
         }
 
-        string hint = errors.Any(IsForwardingForbidden) ? $". {HealthProbe.ForwardingHint}" : "";
         throw new EtcdClusterException(
             errors.FirstOrDefault(), EtcdError.EtcdMemberListFailed, host.HostName,
-            string.Join("; ", errors.Select(e => e.Message.TrimEnd('.')).Distinct()) + hint);
+            string.Join("; ", errors.Select(e => e.Message.TrimEnd('.')).Distinct()));
     }
-
-    // sshd also refuses the channel if nothing listens on the port.
-    private static bool IsForwardingForbidden(EtcdHaException error) => error.Id == EtcdError.SshJumpForwardingRefused
-        || error.GetBaseException() is SshChannelRefusedException { Reason: not SshChannelRefusedException.ConnectFailed };
 }

@@ -40,13 +40,15 @@ internal sealed class MemberSearch(
     {
         FoundList own = await OwnListAsync(cancellationToken);
         bool isPlain = IsAnswering && own is { Doubt: null, Entries.Count: > 1 };
-        PeerHints hints = await context.Hosts.TryQueryAsync(
-            start.Via, PeerHints.Query(start.DataDirectory, OwnUrl.Port, readsData: !isPlain), PeerHints.Timeout, cancellationToken)
-            ?? PeerHints.None;
+        Task connecting = survey.ConnectAsync(Others(own.Entries).Where(e => e.Name.Length > 0).Select(guessHost), cancellationToken);
+        PeerHints? searched = await context.Hosts.TryQueryAsync(
+            start.Via, PeerHints.Query(start.DataDirectory, OwnUrl.Port, readsData: !isPlain), PeerHints.Timeout, cancellationToken);
+        PeerHints hints = searched ?? PeerHints.None;
         EtcdClusterMember[] configured = isPlain ? [] : Others([.. own.Entries, .. start.InitialMembers, .. named]);
         string[] strangers =
             [.. hints.Peers.Union(hints.Endpoints).Where(host => !IsStart(host) && own.Entries.All(entry => entry.Host != host))];
         PeerAnswer[] answers = await survey.AskPeersAsync(start, [.. configured.Select(e => e.Host!).Union(strangers)], cancellationToken);
+        await connecting;
         FoundList? better = Better(own, answers.Select(ListOf));
         if (better is null && own.Doubt is not null)
         {
@@ -56,7 +58,12 @@ internal sealed class MemberSearch(
         if (better is null && own is { Doubt: null, Entries.Count: 1 })
         {
             string[] silent = [.. strangers.Except(answers.Select(answer => answer.Health.Member!.Address))];
-            own = own with { Doubt = await DoubtAboutSingleAsync(hints, silent, cancellationToken) };
+            own = own with
+            {
+                Doubt = searched is null
+                    ? $"the search for other members on {start.HostName} did not finish"
+                    : await DoubtAboutSingleAsync(hints, silent, cancellationToken),
+            };
         }
 
         FoundList found = better ?? WithSeparateMembers(own, configured, answers);
@@ -126,7 +133,7 @@ internal sealed class MemberSearch(
     private async Task<bool> HasStartedAgainAsync(ObservedHost host, CancellationToken cancellationToken)
     {
         DataPosition? position = await HostDatabase.PositionAsync(context.Hosts, host.Via, host.DatabasePath, cancellationToken);
-        string? log = await context.Hosts.TryQueryAsync(host.Via, host.LogQuery, PeerHints.Timeout, cancellationToken);
+        string? log = await context.Hosts.QueryIfReachableAsync(host.Via, host.LogQuery, cancellationToken);
         return position?.Revision <= KnownRevision.Empty || EtcdLog.ReportsOtherLeader(log ?? "");
     }
 

@@ -59,7 +59,10 @@ internal static class InstallPreflight
             member => context.Hosts.OpenAsync(member, cancellationToken))));
         Task<IReadOnlyList<EtcdHostCheck>> CheckAsync() => HostPreflight.RunAsync(
             request.Topology,
-            [.. checkedHosts.Select(host => host with { Known = known?.First(f => f.Member.Name == host.Member.Name).Answer })],
+            [
+                .. checkedHosts.Select(
+                    host => host with { Known = known?.First(f => f.Member.Name == host.Member.Name).Answer, Route = context.Route }),
+            ],
             new CheckOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true),
             context.Clock,
             text => context.Events.Progress(null, text),
@@ -76,6 +79,11 @@ internal static class InstallPreflight
 
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
         rows = [.. rows.Where(r => !pullsImage || r.Check != EtcdHostCheckKind.Image)];
+
+        // A recovery brings the cluster back even if this computer cannot verify that.
+        rows = [.. rows.Select(r => anyData && r is { Check: EtcdHostCheckKind.Route, Severity: EtcdCheckSeverity.Error }
+            ? r with { Severity = EtcdCheckSeverity.Warning }
+            : r)];
 
         // A stopped kubelet is expected on a host without etcd: an interrupted installation may have configured it without starting it.
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];

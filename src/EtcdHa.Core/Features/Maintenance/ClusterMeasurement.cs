@@ -130,13 +130,30 @@ internal static class ClusterMeasurement
         HostSession session = await hosts.OpenAsync(member, cancellationToken);
         HostEtcd found = await session.QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
         MemberUrl url = UrlOf(topology, member, found.Settings);
-        await using ISshTransport host = await hosts.ConnectAsync(member, cancellationToken);
+        try
+        {
+            return await ReadAsync(topology, member, url, etcd, earlier, cancellationToken);
+        }
+        catch (EtcdClusterException e) when (url.Scheme == "http" && e.InnerException?.InnerException
+            is EtcdConnectionException { IsTunnelForbidden: true })
+        {
+            return await ReadAsync(topology, member, UrlOf(topology, member, settings: null), etcd, earlier, cancellationToken);
+        }
+    }
+
+    private static async Task<MetricsPage> ReadAsync(
+        EtcdTopology topology, EtcdMember member, MemberUrl url, EtcdClusterClient etcd, MetricsPage? earlier,
+        CancellationToken cancellationToken)
+    {
+        // A listener without TLS is usually on the host's loopback address.
+        EtcdRoute route = url.Scheme == "https" ? etcd.Route : etcd.Route with { Order = RouteOrder.SshOnly };
+        await using EtcdPath path = route.To(topology, member, new((url with { Scheme = "https" }).ToString()));
         using var handler = new SocketsHttpHandler
         {
             UseProxy = false,
             ConnectCallback = async (_, token) => url.Scheme == "https"
-                ? await etcd.OpenHttpAsync(topology, new EtcdEndpoint(new Uri(url.ToString()), host.ConnectAsync), token)
-                : await host.ConnectAsync(url.Host, url.Port, token),
+                ? await etcd.OpenHttpAsync(topology, path.Endpoint, token)
+                : await path.Endpoint.ConnectAsync(token),
         };
         using var client = new HttpClient(handler) { Timeout = AnswerTimeout };
         try

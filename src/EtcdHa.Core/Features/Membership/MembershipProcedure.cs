@@ -20,8 +20,6 @@ internal sealed record RemainingTask(string Warning, FollowUp? FollowUp = null);
 /// </summary>
 internal abstract class MembershipProcedure<TState>(ClusterContext context) : Procedure<TState>(context)
 {
-    private readonly long _start = context.Clock.GetTimestamp();
-
     /// <summary>The settings for the member's installation. They decide what happens to any etcd data on its host.</summary>
     public EtcdPlanSettings Install { get; init; } = new();
 
@@ -126,7 +124,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
             MemberId = id,
             Voters = view.Quorum.Voters,
             Serving = view.Quorum.Serving,
-            Duration = Context.Clock.GetElapsedTime(_start),
+            Duration = Context.Run.Timer.Elapsed,
         });
 
     /// <summary>Returns the task of updating the API servers, whose hosts the topology may not list yet.</summary>

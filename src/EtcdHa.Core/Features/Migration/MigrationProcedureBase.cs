@@ -12,8 +12,6 @@ namespace EtcdHa.Core.Features.Migration;
 /// <summary>The observation and the phases that a migration and its undo share.</summary>
 internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationState>
 {
-    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
-
     private readonly bool _isUndo;
 
     protected MigrationProcedureBase(ClusterContext context, IReadOnlyList<EtcdMember> newMembers, bool isUndo)
@@ -106,8 +104,8 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
         List<(string, IPAddress)> seen = [];
         foreach (EtcdMember member in members)
         {
-            IReadOnlyList<IPAddress>? connected = await Context.Hosts.TryQueryAsync(
-                member, ClientConnections.Query(member.EffectiveClientPort(Topologies.Combined)), QueryTimeout, cancellationToken);
+            IReadOnlyList<IPAddress>? connected = await Context.Hosts.QueryIfReachableAsync(
+                member, ClientConnections.Query(member.EffectiveClientPort(Topologies.Combined)), cancellationToken);
             seen.AddRange((connected ?? []).Where(c => !c.Equals(IPAddress.Parse(member.Address))).Select(client => (member.Name, client)));
         }
 

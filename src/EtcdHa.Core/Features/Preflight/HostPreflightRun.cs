@@ -26,6 +26,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
     private readonly ConcurrentQueue<CheckResult> _results = [];
     private RemoteAnswer _probe = new(host.HostName, "");
     private RemoteAnswer _stopped = new(host.HostName, "");
+    private RouteCheck? _route;
 
     public CheckSubject Subject => subject;
 
@@ -80,6 +81,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
             return;
         }
 
+        Task<RouteCheck>? route = host.Route is null ? null : RouteCheck.RunAsync(host.Route, subject, cancellationToken);
         Task<RemoteAnswer> probe = RunAsync(
             EtcdHostCheckKind.Reachability, "test connections",
             [ReachabilityCheck.Script(endpoints), ExitedScript(Inspection), ImageCheck.Script(subject, Inspection)],
@@ -92,6 +94,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
         }
 
         _probe = await probe;
+        _route = route is null ? null : await route;
     }
 
     /// <summary>Runs even if a check has failed. If the SSH connection is lost, the listener exits by itself after a timeout.</summary>
@@ -147,6 +150,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
             .. _results,
             .. Checks.SelectMany(Evaluated),
             .. ReachabilityCheck.Evaluate(_probe, subject.Member, endpoints),
+            .. _route is null ? [] : new[] { _route.Evaluate(subject, IsListening(TemporaryListener.Ports(subject)[0]) == true) },
             .. ImageCheck.EvaluateSandbox(subject, Inspection, _probe),
         ];
     }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 
@@ -10,6 +11,9 @@ internal sealed record PreflightHost(
 {
     /// <summary>What the planner has already read from this host; null if it has not inspected the host.</summary>
     public HostAnswer? Known { get; init; }
+
+    /// <summary>The route to test; null for none.</summary>
+    public EtcdRoute? Route { get; init; }
 
     /// <summary>An error of <paramref name="nameOf"/> or of the connection is returned in the result instead of being thrown.</summary>
     public static async Task<PreflightHost> OpenAsync(

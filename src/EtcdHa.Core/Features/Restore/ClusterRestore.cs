@@ -22,7 +22,6 @@ namespace EtcdHa.Core.Features.Restore;
 /// <summary>The actions of <see cref="RestoreProcedure"/>. Each is safe to repeat after an interruption.</summary>
 internal sealed class ClusterRestore(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard) : IDisposable
 {
-    private readonly long _start = context.Clock.GetTimestamp();
     private readonly ConcurrentDictionary<string, EtcdTools> _tools = new(StringComparer.Ordinal);
 
     private RestoreRevisions? _revisions;
@@ -31,7 +30,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private string? _undoSnapshot;
     private string? _undoCluster;
 
-    public RestoreChecks Checks { get; } = new(context, request, quorumGuard);
+    public RestoreChecks Checks { get; } = new(context, request);
 
     private RestoreInspector Inspector => field ??= new(context, request, Checks);
 
@@ -137,6 +136,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public async Task BuildDataAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
+        if (!state.IsLive)
+        {
+            Inspector.BeginOldHostCheck(state);
+        }
+
         RestoreSource source = state.Source;
         if (source.Survivor is { } survivor)
         {
@@ -176,6 +180,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         if (!state.IsLive)
         {
+            OldHosts old = await Inspector.OldHostsNowAsync(state, cancellationToken);
+            old.RequireGone(request.Original ?? context.Topology, context.StagingPath);
             await RequireStoppableAsync(state, cancellationToken);
             await StopAsync(state, state.ToStop, cancellationToken);
         }
@@ -219,7 +225,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     /// <summary>Clears the alarms from the snapshot. They belong to old members, and NOSPACE would block all writes.</summary>
     public async Task DisarmAsync(EtcdTopology desired, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(desired, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> rows = await context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
+            () => context.Etcd.CheckAsync(desired, cancellationToken), now => now.Any(row => row.Healthy || row.Alarms.Count > 0),
+            cancellationToken);
         if (rows.FirstOrDefault(r => r.Alarms.Count > 0) is not { } armed)
         {
             return;
@@ -236,17 +244,50 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
     }
 
+    /// <exception cref="EtcdTimeoutException"><c>RestoreNotVerified</c>.</exception>
     public async Task VerifyAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        ClusterView view = await context.With(state.Desired).ObserveAsync([], cancellationToken);
+        ClusterContext restored = context.With(state.Desired);
+        Poll poll = context.StartPoll(context.Settings.HealthTimeout);
+        ClusterView view = await poll.UntilAsync(
+            () => restored.ObserveAsync([], cancellationToken), now => now.Quorum.IsMemberListKnown, cancellationToken);
+        if (!view.Quorum.IsMemberListKnown)
+        {
+            throw NotVerified(string.Join("; ", view.Quorum.Problems));
+        }
+
         RequirePlanned(view.Quorum);
         await DataComparison.CheckAsync(context.Etcd, view, context.Events.Warning, cancellationToken);
         foreach (EtcdMember member in state.Members)
         {
-            _verifiedRevision = await context.Etcd.CallAsync(state.Desired, member, EtcdMaintenance.Write, cancellationToken);
+            _verifiedRevision = await WriteAsync(member);
         }
 
         _verified = view.Quorum;
+
+        async Task<long> WriteAsync(EtcdMember member)
+        {
+            while (true)
+            {
+                try
+                {
+                    return await context.Etcd.CallAsync(state.Desired, member, EtcdMaintenance.Write, cancellationToken);
+                }
+                catch (EtcdClusterException e) when (EtcdHealthClient.IsTimeout(e))
+                {
+                    if (!await poll.NextAsync(cancellationToken))
+                    {
+                        throw NotVerified($"{member} has not answered a write in time");
+                    }
+                }
+            }
+        }
+
+        EtcdTimeoutException NotVerified(string why) => new(
+            EtcdError.RestoreNotVerified, state.Desired, context.Settings.HealthTimeout.TotalSeconds, why)
+        {
+            Subject = state.Desired,
+        };
     }
 
     /// <summary>
@@ -306,7 +347,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             Revision = _verifiedRevision,
             Voters = _verified.Voters,
             Serving = _verified.Serving,
-            Duration = context.Clock.GetElapsedTime(_start),
+            Duration = context.Run.Timer.Elapsed,
             UndoSnapshotPath = _undoSnapshot,
         });
 
@@ -326,12 +367,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         EtcdTopology desired = found.Topology;
         string planned = List(desired.Members.Select(m => $"{EtcdIds.Hex(EtcdIds.MemberId(desired, m))}={m.PeerUrl(desired)}"));
         string listed = List(found.Members.Select(m => $"{m.Id}={string.Join(',', m.PeerUrls)}{(m.IsLearner ? " (learner)" : "")}"));
-        if (!found.IsMemberListKnown || listed != planned)
+        if (listed != planned)
         {
-            throw new EtcdClusterException(EtcdError.RestoreMemberListMismatch, desired, found.IsMemberListKnown ? listed : "?", planned)
-            {
-                Subject = found,
-            };
+            throw new EtcdClusterException(EtcdError.RestoreMemberListMismatch, desired, listed, planned) { Subject = found };
         }
 
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
@@ -352,12 +390,13 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // The cluster may have regained its quorum during the upload, so the hosts are inspected again just before the members stop.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
+        await context.Hosts.ProbeSilentAsync(cancellationToken);
         RestoreState now = state with { Hosts = await Inspector.ObserveHostsAsync(cancellationToken) };
         if (request.RollsBack)
         {
             // The operator has allowed stopping members that serve, so members that wait for a quorum need not answer the guard.
             await quorumGuard.RequireStoppableForRestoreAsync(state.ToStop, cancellationToken);
-            if (await Checks.ObserveQuorumAsync(now, cancellationToken) is { HasQuorum: true })
+            if (await Checks.ObserveAsync(now, cancellationToken) is { Quorum.HasQuorum: true })
             {
                 await SaveUndoSnapshotAsync(state, cancellationToken);
             }

@@ -18,8 +18,6 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="isResumed">Whether an interrupted run of this restore has passed the checks. Silent peers then count as gone.</param>
 internal sealed class OldHostSearch(ClusterContext context, RestoreRequest request, RestoreState state, bool isResumed)
 {
-    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(10);
-
     private EtcdTopology Original => request.Original ?? context.Topology;
 
     // A new workstation has the old CA only in the backup.
@@ -55,7 +53,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             return OldHosts.None;
         }
 
-        var probe = new PeerProbe(context, new EtcdHealthClient(), state.Members[0], await CredentialsAsync(cancellationToken));
+        PeerProbe probe = await ProbeAsync(cancellationToken);
         return new(await Task.WhenAll(peers.Select(peer => InspectAsync(peer, probe, cancellationToken))))
         {
             StopCommand = Original.ManagedBy == EtcdManager.Systemd
@@ -63,6 +61,25 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
                 : $"mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}",
         };
     }
+
+    /// <summary>Inspects some of the hosts that an earlier search has found, and keeps its result for the others.</summary>
+    public async Task<OldHosts> InspectAgainAsync(OldHosts found, Func<OldHost, bool> isDue, CancellationToken cancellationToken)
+    {
+        if (!found.All.Any(isDue))
+        {
+            return found;
+        }
+
+        PeerProbe probe = await ProbeAsync(cancellationToken);
+        return found with
+        {
+            All = await Task.WhenAll(
+                found.All.Select(async host => isDue(host) ? await InspectAsync(host.Peer, probe, cancellationToken) : host)),
+        };
+    }
+
+    private async Task<PeerProbe> ProbeAsync(CancellationToken cancellationToken)
+        => new(context, new EtcdHealthClient(), state.Members[0], await CredentialsAsync(cancellationToken));
 
     private ClusterIdentity WithSavedCa(ClusterIdentity cluster) => cluster with { Cas = [.. cluster.Cas, .. SavedCa?.Fingerprints ?? []] };
 
@@ -91,8 +108,8 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         IEnumerable<OldPeer>[] found = await Task.WhenAll(facts.OwnHosts.Where(host => !hasList && host.IsInstalled).Select(async host =>
         {
             MemberUrl own = MemberUrl.Parse(host.Member.PeerUrl(topology))!;
-            PeerHints? hints = await context.Hosts.TryQueryAsync(
-                host.Member, PeerHints.Query(topology.DataDirectory, own.Port, readsData: true), PeerHints.Timeout, cancellationToken);
+            PeerHints? hints = await context.Hosts.QueryIfReachableAsync(
+                host.Member, PeerHints.Query(topology.DataDirectory, own.Port, readsData: true), cancellationToken);
             return (hints?.Peers ?? []).Where(address => !topology.HasMemberAt(address))
                 .Select(address => new OldPeer(own with { Host = address }, $"the host of {host.Member}") { MayBeSilent = true });
         }));
@@ -114,16 +131,21 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     // A new workstation may be able to use only one of SSH, etcd's API and the peer port.
     private async Task<OldHost> InspectAsync(OldPeer peer, PeerProbe probe, CancellationToken cancellationToken)
     {
-        // A static pod without data serves nothing. A service may have its data where the inspection does not look.
+        using var asking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<PlacedCertificate?> certificate = probe.CertificateAsync(peer.Url, asking.Token);
+        Task<PeerAnswer?> question =
+            probe.AskAsync(peer.Url.Host, (peer.Member ?? Original.Members[0]).EffectiveClientPort(Original), asking.Token);
         InspectedHost? host = await LogInAsync(peer, cancellationToken);
+
+        // A static pod without data serves nothing. A service may have its data where the inspection does not look.
         if (host is { ClusterId: null } && Original.ManagedBy != EtcdManager.Systemd)
         {
-            return new(peer, StateOf(host, peer.Member!));
+            await asking.CancelAsync();
+            await Task.WhenAll(certificate, question).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return new(peer, StateOf(host, peer.Member!)) { HasAnswered = true };
         }
 
-        Task<PlacedCertificate?> certificate = probe.CertificateAsync(peer.Url, cancellationToken);
-        PeerAnswer? answer = await probe.AskAsync(
-            peer.Url.Host, (peer.Member ?? Original.Members[0]).EffectiveClientPort(Original), cancellationToken);
+        PeerAnswer? answer = await question;
         PlacedCertificate? presented = await certificate;
         OldHostState found;
         if (host is not null && (answer is null || OwnerOf(host) == Ownership.Foreign))
@@ -139,6 +161,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         return new(peer, found == OldHostState.Silent && isDeclared ? OldHostState.Gone : found)
         {
             Quorum = answer is { HasQuorum: true } ? answer.Members : null,
+            HasAnswered = host is not null || answer is not null || presented is not null,
         };
     }
 
@@ -151,8 +174,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         }
 
         EtcdMember byAddress = old with { Name = old.Address };
-        InspectedHost? host =
-            await context.Hosts.TryQueryAsync(byAddress, InspectedHost.Query(Original, old), LoginTimeout, cancellationToken);
+        InspectedHost? host = await context.Hosts.QueryIfReachableAsync(byAddress, InspectedHost.Query(Original, old), cancellationToken);
         await context.Hosts.CloseAsync(byAddress);
         return host;
     }

@@ -24,6 +24,8 @@ internal sealed record OldHost(OldPeer Peer, OldHostState State)
     /// <summary>The member list of a running peer that has a quorum; otherwise null.</summary>
     public IReadOnlyList<EtcdClusterMember>? Quorum { get; init; }
 
+    public bool HasAnswered { get; init; }
+
     public string Address => Peer.Url.Host;
 }
 

@@ -15,6 +15,11 @@ internal static class RecoveryOptions
         bool isHealthy = facts.HasQuorum && facts.Topology.Members.All(m => facts.StatusOf(m).State == EtcdMemberState.Healthy);
         IEnumerable<EtcdFinding> findings = ClusterDiagnosis.Of(facts)
             .Where(f => f.Severity == EtcdFindingSeverity.Critical || (!isHealthy && f.Severity == EtcdFindingSeverity.Warning));
+        if (!isHealthy)
+        {
+            findings = NotCheckedFindings.OfTimeout(new(facts)).Concat(findings);
+        }
+
         EtcdRecoveryOption[] options =
             [.. ClusterDiagnosis.NextSteps(findings).Select((action, index) => Of(facts, action) with { Number = index + 1 })];
         return [.. options, .. facts.HasQuorum && !facts.NeedsRollback ? [] : Unusable(facts, options)];

@@ -5,16 +5,16 @@ using EtcdHa.Core.Engine;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The checks that a restore makes before its first change.</summary>
-internal sealed class RestoreChecks(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard)
+internal sealed class RestoreChecks(ClusterContext context, RestoreRequest request)
 {
     private const int QuorumAttempts = 3;
 
     /// <summary>Returns the state of the cluster whose data is replaced; null if it cannot be queried for lack of certificates.</summary>
-    public async Task<EtcdQuorum?> ObserveQuorumAsync(RestoreState state, CancellationToken cancellationToken)
+    public async Task<ClusterView?> ObserveAsync(RestoreState state, CancellationToken cancellationToken)
     {
         try
         {
-            return (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
+            return await context.ObserveAsync([], cancellationToken);
         }
         catch (EtcdCertificateException) when (state.Hosts.Values.All(host => host.Etcd.Own.Count == 0))
         {
@@ -30,9 +30,10 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         int attempts = QuorumRule.IsMajority(running + state.Missing.Length, context.Topology.Members.Count) ? QuorumAttempts : 1;
         for (int attempt = 0; attempt < attempts; attempt++)
         {
-            if (await ObserveQuorumAsync(state, cancellationToken) is { HasQuorum: true } quorum)
+            ClusterView? view = await ObserveAsync(state, cancellationToken);
+            if (view is { Quorum.HasQuorum: true } or { IsTooSlow: true })
             {
-                return quorum;
+                return view.IsTooSlow ? null : view.Quorum;
             }
         }
 
@@ -40,13 +41,21 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     }
 
     /// <summary>Checks that a restore without -Rollback is necessary: the cluster has lost its quorum, and cannot regain it.</summary>
-    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumUndetermined</c>, <c>QuorumRecoverable</c>.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        EtcdQuorum? now = await ObserveQuorumAsync(state, cancellationToken);
+        ClusterView? now = await ObserveAsync(state, cancellationToken);
+        if (now is { IsTooSlow: true })
+        {
+            throw new EtcdClusterException(EtcdError.QuorumUndetermined, context.Topology, string.Join("; ", now.Quorum.Problems))
+            {
+                Subject = context.Topology,
+            };
+        }
+
         IEnumerable<InspectedHost> intact =
             state.ToStop.Where(m => !state.IsRestored(m)).Select(m => state.Hosts[m.Name]).Where(host => !host.IsDamaged);
-        if (RestoreRule.Refusal(context.Topology, now?.HasQuorum == true, intact, state.SurvivorVoters) is { } refusal)
+        if (RestoreRule.Refusal(context.Topology, now?.Quorum.HasQuorum == true, intact, state.SurvivorVoters) is { } refusal)
         {
             throw refusal;
         }

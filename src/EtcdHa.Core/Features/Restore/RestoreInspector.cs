@@ -20,9 +20,12 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
 {
     private static readonly TimeSpan OldHostsMaxAge = TimeSpan.FromSeconds(30);
 
+    private readonly CancellationTokenSource _closing = new();
     private OpenSnapshot? _snapshot;
     private RestoreSource? _source;
     private (OldHosts Hosts, long At)? _oldHosts;
+    private (Task<OldHosts> Hosts, long At)? _lastCheck;
+    private bool _isResumed;
     private IReadOnlyList<string>? _keyCounts;
 
     private long? _newestKnown;
@@ -96,7 +99,28 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         };
     }
 
-    public void Dispose() => _snapshot?.Dispose();
+    /// <summary>Probes the old hosts again while the data is built, because a dead one costs a timeout.</summary>
+    public void BeginOldHostCheck(RestoreState state) => _lastCheck = (
+        new OldHostSearch(context, request, state, _isResumed).InspectAgainAsync(state.OldHosts, _ => true, _closing.Token),
+        context.Clock.GetTimestamp());
+
+    /// <summary>Returns what is at the old hosts just before the point of no return.</summary>
+    public async Task<OldHosts> OldHostsNowAsync(RestoreState state, CancellationToken cancellationToken)
+    {
+        if (_lastCheck is not { } last || context.Clock.GetElapsedTime(last.At) > OldHostsMaxAge)
+        {
+            BeginOldHostCheck(state);
+        }
+
+        return await _lastCheck!.Value.Hosts.WaitAsync(cancellationToken);
+    }
+
+    public void Dispose()
+    {
+        _closing.Cancel();
+        _closing.Dispose();
+        _snapshot?.Dispose();
+    }
 
     /// <summary>
     /// Identifies a restore, so that a later run can resume it. The ID includes the image, because only some etcd versions can raise the
@@ -145,16 +169,19 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         return hasNewMember || (hasRun && resumed.Pending.Length > 0) ? null : resumed;
     }
 
-    // A host that is gone costs a timeout, so the search is repeated only if the operator has taken some time to confirm.
+    // A silent host costs a timeout, so it is probed again only if the operator has taken some time to confirm. An answer is never reused.
     private async Task<OldHosts> FindOldHostsAsync(RestoreState state, bool isResumed, CancellationToken cancellationToken)
     {
-        if (_oldHosts is not { } last || context.Clock.GetElapsedTime(last.At) > OldHostsMaxAge)
+        _isResumed = isResumed;
+        var search = new OldHostSearch(context, request, state, isResumed);
+        if (_oldHosts is { } last && context.Clock.GetElapsedTime(last.At) <= OldHostsMaxAge)
         {
-            OldHosts found = await new OldHostSearch(context, request, state, isResumed).FindAsync(cancellationToken);
-            _oldHosts = (found, context.Clock.GetTimestamp());
+            return await search.InspectAgainAsync(last.Hosts, host => host.HasAnswered, cancellationToken);
         }
 
-        return _oldHosts.Value.Hosts;
+        OldHosts found = await search.FindAsync(cancellationToken);
+        _oldHosts = (found, context.Clock.GetTimestamp());
+        return found;
     }
 
     private RestoreCa RequireValidRequest()
@@ -215,7 +242,9 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
             async (member, token) =>
             {
                 context.Events.Progress(member, "Inspecting");
-                HostSession session = await context.Hosts.OpenAsync(member, token);
+                HostSession session = await (request.LostMembers.Contains(member.Name)
+                    ? context.Hosts.OpenUnlessSilentAsync(member, token)
+                    : context.Hosts.OpenAsync(member, token));
                 InspectedHost host = await session.QueryAsync(InspectedHost.Query(topology, member, Parts), token);
                 if (host.HasLeftControlPlane)
                 {

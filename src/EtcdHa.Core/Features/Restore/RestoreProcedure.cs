@@ -279,7 +279,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         }
         else if (request.RollsBack && state.UndoSnapshot is null)
         {
-            notes.Add("Undo: no snapshot can be saved, because the cluster has no quorum.");
+            notes.Add("Undo: no snapshot can be saved, because no member answers a read.");
         }
 
         if (state.Dropped.Count > 0)

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
@@ -14,6 +15,9 @@ namespace EtcdHa.Core.Features.Status;
 /// <param name="connector">Connects to hosts. The connections are closed when the query ends.</param>
 internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetResolver targets, StatusOptions options, TimeProvider clock)
 {
+    /// <inheritdoc cref="EtcdRoute.Silent"/>
+    public SilentPorts? Silent { get; init; }
+
     /// <summary>If the query fails, the status has the state Unknown and gives the reason.</summary>
     public async Task<EtcdClusterStatus> ReadAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
@@ -29,7 +33,13 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             string reason = FactLimits.Describe(e, options.Limits.Cluster);
-            ClusterFacts nothing = new(topology, new(stagingPath), [], clock.GetUtcNow()) { Failure = reason, Backups = options.Backups };
+            ClusterFacts nothing = new(topology, new(stagingPath), [], clock.GetUtcNow())
+            {
+                Failure = reason,
+                Backups = options.Backups,
+                Timeout = options.Limits.Cluster,
+                IsCutOff = e is OperationCanceledException,
+            };
             return ClusterStatus.Of(nothing.With(ClusterView.NotQueried(topology, reason)));
         }
     }
@@ -51,15 +61,20 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         using var connections = new SshConnectionPool();
         SshAccess ssh = new(connections.CreateConnector(_ => connector), targets);
         await using ClusterHosts hosts = new(ssh.Connector, member => targets.Resolve(member, topology));
-        EtcdRoute route = topology.ThroughSsh ? EtcdRoute.Ssh : options.Route;
-        await using EtcdClusterClient etcd = NewClient(route);
-        await using EtcdClusterClient tunneled = NewClient(EtcdRoute.Ssh);
+        EtcdRoute route = ssh.Route with { Order = options.IsThroughSsh ? RouteOrder.SshOnly : null, Silent = Silent };
+        bool mayReadKeys = options.Parts.HasFlag(FactParts.Hosts) || options.IsThroughSsh || topology.ThroughSsh;
+        var probe = new HealthProbe(new EtcdHealthClient(), route);
+        await using EtcdClusterClient etcd = new(probe, mayReadKeys ? hosts : null, stagingPath, options.Limits.Member)
+        {
+            LoginTimeout = options.Limits.Host - options.Limits.Member,
+            RequestTimeout = options.Limits.Request,
+        };
         DriftReader? drift = options.Parts.HasFlag(FactParts.Drift) ? new(new(topology, stagingPath, hosts, etcd) { Clock = clock }) : null;
         ClusterFactsReader reader = new(topology, stagingPath, hosts, etcd, clock)
         {
             Limits = options.Limits,
             ThrottleLimit = options.ThrottleLimit ?? topology.Members.Count,
-            PeerClients = (etcd, tunneled),
+            StatusClient = etcd,
             ExtraQuery = drift is null ? null : drift.QueryOf,
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -72,7 +87,8 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         facts = facts with
         {
             Hosts = options.IgnoresLocks ? [.. facts.Hosts.Select(host => host with { LockHolder = null })] : facts.Hosts,
-            IsThroughSsh = route != EtcdRoute.Direct,
+            Tunneled = [.. topology.Members.Where(member => route.Tunneled.ContainsKey(new Uri(member.ClientUrl(topology)).Authority))],
+            Timeout = options.Limits.Cluster,
             StagingError = mismatch,
             ControlPlane = await controlPlane,
             Schedule = options.Parts.HasFlag(FactParts.BackupSchedule) ? BackupSchedule.Of(facts) : null,
@@ -82,7 +98,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         };
         if (options.Parts.HasFlag(FactParts.ControlPlane) && facts.HasQuorum && topology.ManagedBy == EtcdManager.EtcdHa)
         {
-            facts = facts with { KubeadmConfig = await KubeadmConfigStatus.CheckAsync(topology, ssh, options.Limits.Member, limit.Token) };
+            facts = facts with { KubeadmConfig = await KubeadmConfigStatus.CheckAsync(topology, ssh, options.Limits.Request, limit.Token) };
         }
 
         if (options.Parts.HasFlag(FactParts.ControlPlane))
@@ -102,16 +118,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             facts = await FactLimits.OrAsync(Task.Run(() => WithMoreSnapshots(facts, limit.Token), limit.Token), _ => facts);
         }
 
-        return facts;
-
-        EtcdClusterClient NewClient(EtcdRoute via)
-        {
-            HealthProbe probe = new(
-                new EtcdHealthClient(), via == EtcdRoute.Direct ? null : ssh.Connector, targets,
-                directFirst: via == EtcdRoute.DirectThenSsh);
-            bool mayLogIn = options.Parts.HasFlag(FactParts.Hosts) || via != EtcdRoute.Direct;
-            return new(probe, mayLogIn ? hosts : null, stagingPath, options.Limits.Member);
-        }
+        return facts with { IsCutOff = facts.IsCutOff || limit.IsCancellationRequested };
     }
 
     // Verifying a snapshot takes time, so these are read only for a restore.

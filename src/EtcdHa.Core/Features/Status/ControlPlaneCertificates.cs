@@ -1,4 +1,4 @@
-using System.Globalization;
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
@@ -37,7 +37,7 @@ internal static class ControlPlaneCertificates
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
-                failure = string.Create(CultureInfo.InvariantCulture, $"no answer within {time.TotalSeconds} s");
+                failure = ConnectionFault.NoAnswer(time);
             }
 
             return new ControlPlaneCheck(host.ToString(), found, failure);

@@ -9,9 +9,9 @@ internal static class StatusMetrics
     private static readonly (string Name, string Help, Func<EtcdClusterStatus, double?> Value)[] All =
     [
         ("state", "0 Ok, 1 Degraded, 2 AtRisk, 3 Unknown, 4 NoQuorum.", s => (int)s.State),
-        ("voters", "Number of voters.", s => s.Voters),
-        ("healthy", "Number of healthy voters.", s => s.Healthy),
-        ("fault_tolerance", "Number of voters that can fail without a loss of quorum.", s => s.FaultTolerance),
+        ("voters", "Number of voters.", s => s.Quorum.IsMemberListKnown ? s.Voters : null),
+        ("healthy", "Number of healthy voters.", s => StatusReport.IfKnown(s, s.Healthy)),
+        ("fault_tolerance", "Number of voters that can fail without a loss of quorum.", s => StatusReport.IfKnown(s, s.FaultTolerance)),
         ("pending_members", "Number of members that were added to the cluster but are not voters yet.",
             s => s.Quorum.IsMemberListKnown ? s.PendingMembers.Count : null),
         ("alarms", "Number of active alarms.", s => StatusReport.Alarms(s)?.Count),

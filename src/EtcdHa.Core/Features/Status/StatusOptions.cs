@@ -3,23 +3,15 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>How to reach the members' client ports. The topology's throughSsh setting always selects <see cref="Ssh"/>.</summary>
-internal enum EtcdRoute
-{
-    /// <summary>Connect directly, and tunnel through SSH if that fails.</summary>
-    DirectThenSsh,
-    Direct,
-    Ssh,
-}
-
 /// <summary>What <see cref="ClusterStatusReader"/> checks, and how long it waits.</summary>
 internal sealed record StatusOptions
 {
     public FactParts Parts { get; init; } = FactParts.Diagnosis;
 
-    public FactLimits Limits { get; init; } = new(TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(20));
+    public FactLimits Limits { get; init; } = FactLimits.Within(FactLimits.DefaultTimeout);
 
-    public EtcdRoute Route { get; init; }
+    /// <summary>Whether to use only SSH tunnels, as with the topology's throughSsh.</summary>
+    public bool IsThroughSsh { get; init; }
 
     /// <summary>The maximum number of hosts to inspect at the same time; null for all.</summary>
     public int? ThrottleLimit { get; init; }

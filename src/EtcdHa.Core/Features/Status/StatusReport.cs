@@ -36,6 +36,9 @@ internal static class StatusReport
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
 
+    /// <summary>Returns a number of healthy members; null if it is not even known whether the cluster has a quorum.</summary>
+    public static int? IfKnown(EtcdClusterStatus cluster, int count) => cluster.State == EtcdClusterState.Unknown ? null : count;
+
     private static EtcdClusterStatus[] Sorted(IEnumerable<EtcdClusterStatus> clusters) =>
     [
         .. clusters.OrderByDescending(s => s.State).ThenBy(s => s.Cluster, StringComparer.Ordinal)
@@ -80,9 +83,9 @@ internal static class StatusReport
             s.Quorum.ClusterId,
             s.State,
             s.Reason,
-            s.Healthy,
+            Healthy = IfKnown(s, s.Healthy),
             s.Voters,
-            s.FaultTolerance,
+            FaultTolerance = IfKnown(s, s.FaultTolerance),
             s.Leader,
             Versions = IfKnown(s, s.Versions),
             Advisories = IfKnown(s, s.Advisories),
@@ -117,7 +120,7 @@ internal static class StatusReport
         string[] figures =
         [
             .. Enum.GetValues<EtcdClusterState>().Select(state => $"{state}={clusters.Count(s => s.State == state)}"),
-            .. Figure("fault_tolerance", clusters.Min(s => (double?)s.FaultTolerance)),
+            .. Figure("fault_tolerance", clusters.Min(s => (double?)IfKnown(s, s.FaultTolerance))),
             .. Figure("lag", clusters.Max(s => (double?)s.Lag)),
             .. Figure("db", clusters.Max(s => 100.0 * s.DbSize / s.DbSizeQuota), "%"),
             .. Figure("certificate_days", clusters.Min(s => (s.CertificateNotAfter - s.Time)?.TotalDays)),
@@ -142,6 +145,7 @@ internal static class StatusReport
         => string.Join(", ", clusters.GroupBy(s => s.State).Select(g => $"{g.Count()} {g.Key}"));
 
     private static string Sentence(EtcdClusterStatus cluster)
-        => $"{cluster.Cluster}: {cluster.State}, {cluster.Healthy} of {cluster.Voters} healthy"
+        => $"{cluster.Cluster}: {cluster.State}"
+            + (IfKnown(cluster, cluster.Healthy) is { } healthy ? $", {healthy} of {cluster.Voters} healthy" : "")
             + (cluster.Reason.Length > 0 ? $": {cluster.Reason}" : "");
 }

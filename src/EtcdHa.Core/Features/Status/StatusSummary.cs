@@ -32,7 +32,8 @@ internal static class StatusSummary
             .TrimEnd();
 
     public static string Quorum(EtcdQuorum quorum)
-        => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} healthy, {quorum.Quorum} needed for quorum."
+        => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} {(quorum.HasQuorum is null ? "known to be healthy" : "healthy")}, "
+            + $"{quorum.Quorum} needed for quorum."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
 
     private static string WithDataLoss(EtcdAction action)
@@ -74,6 +75,7 @@ internal static class StatusSummary
         { ServingState: EtcdServingState.Serving } => "healthy",
         { HasStarted: false } => "never started",
         { Health: null } => "unknown",
+        { Health.IsSlow: true } => "no answer",
         { Health.MemberId: null } => "unreachable",
         { IsLearner: true } => "not promoted",
         _ => "unhealthy",

@@ -13,8 +13,6 @@ namespace EtcdHa.Core.Features.Upgrade;
 /// <summary>The checks that run before an upgrade or a downgrade. Changes nothing.</summary>
 internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, EtcdTopology desired, string stagingPath)
 {
-    private static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(20);
-
     private readonly Version? _oldest = Oldest(view);
 
     private EtcdTopology Now => view.Quorum.Topology;
@@ -28,7 +26,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
     {
         string[][] images = await Task.WhenAll(Now.Members.Select(m => MissingImagesAsync(hosts, m, cancellationToken)));
         IReadOnlyList<CheckResult>?[] disks = await Task.WhenAll(
-            Now.Members.Select(m => hosts.TryQueryAsync(m, DiskSpace(m), HostTimeout, cancellationToken)));
+            Now.Members.Select(m => hosts.QueryIfReachableAsync(m, DiskSpace(m), cancellationToken)));
         return [.. Evaluate(), .. await CheckWithEtcdAsync(health, cancellationToken), CheckImages(images), CheckDisks(disks)];
     }
 
@@ -219,7 +217,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
     // Returns only an empty string if the host is unreachable.
     private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
     {
-        if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTimeout, cancellationToken) is not { } facts)
+        if (await hosts.QueryIfReachableAsync(member, KubeletFacts.Query, cancellationToken) is not { } facts)
         {
             return [""];
         }
@@ -228,7 +226,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         var lacking = new List<string>();
         foreach (string image in Hops.Select(EtcdImage.For).Distinct())
         {
-            if (tool is null || await hosts.TryQueryAsync(member, tool.Query(image), HostTimeout, cancellationToken) is null or "")
+            if (tool is null || await hosts.QueryIfReachableAsync(member, tool.Query(image), cancellationToken) is null or "")
             {
                 lacking.Add(image);
             }

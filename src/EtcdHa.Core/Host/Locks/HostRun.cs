@@ -7,6 +7,8 @@ internal sealed record HostRun(RunIdentity Identity, OperationLog Log)
 {
     public LockTimes Times { get; init; } = LockTimes.Default;
 
+    public RunTimer Timer { get; init; } = new(TimeProvider.System);
+
     /// <summary>Whether the run has failed although all its scripts succeeded, for example because etcd did not become healthy.</summary>
     public bool HasFailed { get; set; }
 }

@@ -1,9 +1,11 @@
+using System.Security;
 using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -117,6 +119,14 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster), Credential]
     public PSCredential? Credential { get; set; }
 
+    /// <summary>The password for sudo. The default is the password of -Credential.</summary>
+    [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster)]
+    public SecureString? SudoPassword { get; set; }
+
+    /// <summary>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</summary>
+    [Parameter(ParameterSetName = ByPathWithCluster), Parameter(ParameterSetName = ByLiteralPathWithCluster)]
+    public SecureString? KeyPassphrase { get; set; }
+
     /// <summary>
     /// Makes the cmdlet return one Boolean for all snapshots, instead of one result object per snapshot. The value is $true if every
     /// snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With
@@ -182,11 +192,12 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         }
         else if (_files.Count > 0)
         {
-            SshTargetResolver targets = SshParameters.Targets(Credential, null, null);
+            SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
             EtcdTopology topology = TopologyStore.Resolve(Topology, _staging);
-            await using var cluster = new ClusterWork(
-                topology, topology.Members, _staging, ThrottleLimit, "Querying members", pipeline, SshParameters.Connector(pipeline, null),
-                targets);
+            using var connections = new SshConnectionPool();
+            ISshConnector connector = connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
+            await using var cluster =
+                new ClusterWork(topology, topology.Members, _staging, ThrottleLimit, "Querying members", pipeline, connector, targets);
             ClusterView view = await cluster.Context.ObserveAsync([], cancellationToken);
             Task<EtcdSnapshot> Compare(EtcdSnapshot snapshot) => SnapshotVerifier.CompareAsync(
                 cluster.Etcd, view, snapshot, warning => pipeline.WriteWarning($"{snapshot.Path}: {warning}"), cancellationToken);

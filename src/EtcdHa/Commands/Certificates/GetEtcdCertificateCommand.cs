@@ -161,7 +161,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
                 return Task.CompletedTask;
             }),
             .. cluster.Members.Select(member => new Place(member.Name, inspector => inspector.InspectMemberAsync(
-                row with { Member = member }, () => Targets.Resolve(member, topology), directFirst: !topology.ThroughSsh, found))),
+                row with { Member = member }, () => Targets.Resolve(member, topology), cluster.Route, found))),
             .. topology.ControlPlaneHosts().Select(target => new Place(target.ToString(), inspector => inspector.InspectApiServerAsync(
                 row, Targets.Resolve(target, topology), found))),
         ];

@@ -178,7 +178,7 @@ public abstract class ClusterCommand : MemberCommand
                 }
 
                 cluster.Hosts.ThrowIfUnusable(member);
-                HostRun? run = IsDryRun ? null : new HostRun(ThisRun.On(cluster.Topology), output.Log);
+                HostRun? run = IsDryRun ? null : cluster.RunOf(ThisRun.On(cluster.Topology)) with { Log = output.Log };
                 await using HostSession session = await HostSession.OpenAsync(cluster.Connector, target, run, token, output.Log);
                 try
                 {

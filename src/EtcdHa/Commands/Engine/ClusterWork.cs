@@ -34,6 +34,9 @@ internal sealed class ClusterWork(
     private readonly HostProgress _parent = new(pipeline, activity, members.Count, TimeProvider.System);
     private readonly HostErrors _errors = new(pipeline);
     private readonly ConcurrentQueue<FollowUp> _followUps = [];
+    private readonly RunTimer _timer = new(TimeProvider.System);
+    private readonly SilentHosts _silent = new(connector);
+    private int _hasNotedRoute;
     private EtcdClusterClient? _etcd;
 
     // The guard has its own client, because it reads the credentials before a procedure may have replaced them.
@@ -44,14 +47,15 @@ internal sealed class ClusterWork(
     public string StagingPath => stagingPath;
     public int ThrottleLimit => throttleLimit;
     public IPipeline Pipeline => pipeline;
-    public ISshConnector Connector => connector;
+    public ISshConnector Connector => _silent;
+
+    public EtcdRoute Route => field ??= new(_silent.ForOptionalHosts(), targets) { Silent = _silent.Ports, FellBack = NoteRoute };
 
     /// <summary>Whether the cluster passed the cmdlet's test. A cmdlet with -Quiet sets this property.</summary>
     public bool HasPassed { get; set; } = true;
 
-    public ClusterHosts Hosts { get; } = new(connector, member => targets.Resolve(member, topology));
+    public ClusterHosts Hosts => field ??= new(_silent, member => targets.Resolve(member, topology)) { Silent = _silent };
 
-    /// <summary>Connects directly, and falls back to an SSH tunnel. With throughSsh, it tries the tunnel first.</summary>
     public EtcdClusterClient Etcd => _etcd ??= NewClient();
 
     /// <summary>The context for a read-only operation.</summary>
@@ -59,7 +63,7 @@ internal sealed class ClusterWork(
     {
         Settings = new() { ThrottleLimit = throttleLimit },
         Events = Events,
-        Ssh = new(connector, targets),
+        Ssh = new(_silent, targets) { Route = Route },
     };
 
     /// <summary>
@@ -125,7 +129,8 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>A session needs a <see cref="HostRun"/> before it may change its host.</summary>
-    public HostRun RunOf(RunIdentity identity) => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning));
+    public HostRun RunOf(RunIdentity identity)
+        => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning)) { Timer = _timer };
 
     /// <summary>Writes an error for each member that fails a check, and leaves it out of <see cref="Members"/>.</summary>
     public void KeepPassing(Action<EtcdMember> check)
@@ -169,9 +174,6 @@ internal sealed class ClusterWork(
     }
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
-
-    /// <summary>The probe has no client certificate; the caller supplies one with each check.</summary>
-    public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
     /// <summary>Creates the context for an operation that may change hosts.</summary>
     /// <param name="identity">Its Cluster property must already be set.</param>
@@ -257,6 +259,7 @@ internal sealed class ClusterWork(
         finally
         {
             // Close the SSH sessions even if closing the etcd client failed. Otherwise, the hosts would stay locked.
+            _silent.Dispose();
             await Hosts.DisposeAsync();
         }
     }
@@ -268,7 +271,21 @@ internal sealed class ClusterWork(
     public Task<EtcdClusterStatus> ReadStatusAsync(StatusOptions options, CancellationToken cancellationToken)
         => Reader(options).ReadAsync(topology, stagingPath, cancellationToken);
 
-    private ClusterStatusReader Reader(StatusOptions options) => new(connector, targets, options, TimeProvider.System);
+    // An operator who raises -Timeout wants to wait for slow logins too.
+    private ClusterStatusReader Reader(StatusOptions options) => new(
+        _silent.ForOptionalHosts(options.Limits.SilentHost),
+        options.Limits.Cluster > FactLimits.DefaultTimeout ? targets.Allowing(options.Limits.Host) : targets, options, TimeProvider.System)
+    {
+        Silent = _silent.Ports,
+    };
+
+    private void NoteRoute()
+    {
+        if (Interlocked.Exchange(ref _hasNotedRoute, 1) == 0)
+        {
+            pipeline.WriteHost($"{topology}: {EtcdRoute.Note}.", activity);
+        }
+    }
 
     // Adds the next steps of the diagnosis to an error that the state of the cluster has caused.
     private async Task AdviseAsync(Exception error, CancellationToken cancellationToken)
@@ -323,7 +340,7 @@ internal sealed class ClusterWork(
         }
     }
 
-    private EtcdClusterClient NewClient() => new(new SshAccess(connector, targets).ProbeFor(topology), Hosts, stagingPath, ResponseTimeout);
+    private EtcdClusterClient NewClient() => new(new(new EtcdHealthClient(), Route), Hosts, stagingPath, ResponseTimeout);
 
     private void Report(EtcdMember? member, string text)
     {

@@ -24,7 +24,7 @@ namespace EtcdHa.Commands;
 /// certificates, and any files in the static pod manifest folder.</para>
 /// <para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing
 /// may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45
-/// seconds.</para>
+/// seconds. The cmdlet also tests whether this computer can reach each client port, directly or through an SSH tunnel.</para>
 /// <para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest
 /// folder. The cmdlet does not pull images, install software or change any configuration.</para>
 /// <para>All hosts of one cluster are checked at the same time.</para>
@@ -110,8 +110,8 @@ public sealed class TestEtcdHostCommand : ClusterCommand
                 return cluster.Hosts.OpenAsync(member, cancellationToken);
             })));
         IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
-            topology, hosts, new(Generator, StaleData, SkipDiskLatency), TimeProvider.System, text => events.Progress(null, text),
-            cancellationToken);
+            topology, [.. hosts.Select(host => host with { Route = cluster.Route })], new(Generator, StaleData, SkipDiskLatency),
+            TimeProvider.System, text => events.Progress(null, text), cancellationToken);
         cluster.HasPassed = rows.All(row => row.Severity != EtcdCheckSeverity.Error);
         if (!Quiet)
         {

@@ -1,4 +1,6 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
@@ -36,6 +38,13 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
     public string[] BackupPath { get; set; } = [];
 
+    /// <summary>
+    /// How long to wait for the hosts and members of each cluster. A dead host costs at most a third of this time, and 10 seconds by
+    /// default. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 3600), PSDefaultValue(Help = "60 seconds")]
+    public TimeSpan Timeout { get; set; } = FactLimits.DefaultTimeout;
+
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
@@ -61,6 +70,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
             Snapshots = SnapshotFiles.Read(_files, cluster.Pipeline.WriteWarning, cancellationToken),
             BackupFolder = _folder,
             ThrottleLimit = ThrottleLimit,
+            Limits = FactLimits.Within(Timeout),
         };
         ClusterFacts facts = await cluster.ReadFactsAsync(options, cancellationToken);
         IReadOnlyList<EtcdRecoveryOption> found = RecoveryOptions.Of(facts);

@@ -31,9 +31,9 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet changes no host. If it finds that the cluster may have lost data, it notes that in the staging folder, so that the
 /// finding stays until you answer it.</para>
 /// <para>The cmdlet queries etcd with the healthcheck-client certificate from the staging folder or from a member's
-/// host. Use -ThroughSsh if etcd's client port is not reachable from this computer, and -SkipHostCheck if you cannot log in to the hosts.
-/// If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the queries of other clusters. If a
-/// topology cannot be read, the cmdlet writes a non-terminating error.</para>
+/// host. It connects directly, and otherwise through an SSH tunnel. Use -SkipHostCheck if you cannot log in to the hosts. What does not
+/// answer within -Timeout is reported as unknown. A slow cluster does not delay the queries of other clusters. If a topology cannot be
+/// read, the cmdlet writes a non-terminating error.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
@@ -65,6 +65,11 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
 {
     private const string StatusSet = "Status";
 
+    // A query that takes longer is waiting for a dead host, and no longer needs this computer's processors.
+    private static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(4);
+
+    // Logins and TLS handshakes are expensive. Too many at once would use up the time that the members have to answer.
+    private readonly SemaphoreSlim _starts = new(4 * Environment.ProcessorCount);
     private readonly List<string> _backupFolders = [];
     private List<EtcdBackup>? _backups;
 
@@ -82,7 +87,8 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>
-    /// Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect.
+    /// Connects to the members' etcd ports only through SSH, without trying them directly. Setting throughSsh in the topology has the
+    /// same effect.
     /// </summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }
@@ -101,12 +107,12 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
     public SwitchParameter Detailed { get; set; }
 
     /// <summary>
-    /// How long to wait for the status of each cluster. A member has a quarter of this time to respond, and a host has half. Specify a
-    /// duration such as 90s or 5m, or a number of seconds. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a
+    /// How long to wait for the status of each cluster. Most of this time is for hosts and members that are connected but slow. A dead host
+    /// costs at most a third of it, and 10 seconds by default. Specify a duration such as 90s or 5m, or a number of seconds. Time at a
     /// passphrase prompt counts toward the timeout.
     /// </summary>
-    [Parameter, Duration(1, 3600), PSDefaultValue(Help = "20 seconds, or 60 seconds with -Detailed")]
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(20);
+    [Parameter, Duration(1, 3600), PSDefaultValue(Help = "60 seconds")]
+    public TimeSpan Timeout { get; set; } = FactLimits.DefaultTimeout;
 
     /// <summary>The maximum number of clusters to query in parallel. Results keep the order of the pipeline.</summary>
     [Parameter, ValidateRange(1, 256)]
@@ -119,16 +125,18 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
     private protected override StagingUse Staging => StagingUse.None;
     private protected override bool ContinuesOnError => true;
 
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        _starts.Dispose();
+    }
+
     private protected override void Begin()
     {
         if (SkipHostCheck)
         {
             this.RefuseParameter(nameof(ThrottleLimit), "with -SkipHostCheck, because no host is inspected");
-        }
-
-        if (Detailed && !MyInvocation.BoundParameters.ContainsKey(nameof(Timeout)))
-        {
-            Timeout = TimeSpan.FromSeconds(60);
         }
 
         foreach (string path in BackupPath)
@@ -159,7 +167,7 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
         {
             Limits = FactLimits.Within(Timeout),
             ThrottleLimit = ThrottleLimit,
-            Route = ThroughSsh ? EtcdRoute.Ssh : EtcdRoute.Direct,
+            IsThroughSsh = ThroughSsh,
             Parts = SkipHostCheck ? parts & ~FactParts.OverSsh : parts,
             Backups = BackupPath.Length > 0 ? _backups : null,
             BackupFolder = _backupFolders.Find(Directory.Exists),
@@ -167,6 +175,18 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
             Snapshots =
                 [.. _backups!.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
         };
-        cluster.Pipeline.WriteObject(await cluster.ReadStatusAsync(options, cancellationToken));
+        Task<EtcdClusterStatus> reading;
+        await _starts.WaitAsync(cancellationToken);
+        try
+        {
+            reading = cluster.ReadStatusAsync(options, cancellationToken);
+            await ((Task)reading.WaitAsync(BusyTime, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        finally
+        {
+            _starts.Release();
+        }
+
+        cluster.Pipeline.WriteObject(await reading);
     }
 }

@@ -1,5 +1,8 @@
+using System.Management.Automation;
+using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Commands;
 
@@ -35,12 +38,20 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdMemberStatus))]
 public sealed class GetEtcdMemberCommand : ClusterCommand
 {
+    /// <summary>
+    /// How long to wait for the hosts and members of each cluster. A dead host costs at most a third of this time, and 10 seconds by
+    /// default. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 3600), PSDefaultValue(Help = "60 seconds")]
+    public TimeSpan Timeout { get; set; } = FactLimits.DefaultTimeout;
+
     private protected override string Activity => "Inspecting the members";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        ClusterFacts facts = await cluster.ReadFactsAsync(new() { ThrottleLimit = ThrottleLimit }, cancellationToken);
+        ClusterFacts facts =
+            await cluster.ReadFactsAsync(new() { ThrottleLimit = ThrottleLimit, Limits = FactLimits.Within(Timeout) }, cancellationToken);
         cluster.Pipeline.WriteObjects(
             from status in MemberStatuses.Of(facts)
             where Member is null || cluster.Members.Any(member => member.Name == status.Member?.Name)

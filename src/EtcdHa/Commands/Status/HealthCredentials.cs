@@ -18,12 +18,7 @@ internal sealed class HealthCredentials(EtcdClientIdentity client, string? caPat
         catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && IsOnHosts(work))
         {
             string? only = client == EtcdClientIdentity.Healthcheck ? null : KubeadmCertificates.ApiServerClientName;
-            if (await HostCredentials.FindAsync(hosts, work.Topology, cancellationToken, only) is { } found)
-            {
-                return found;
-            }
-
-            throw;
+            return await HostCredentials.RequireAsync(hosts, work.Topology, e, cancellationToken, only);
         }
     }
 

@@ -29,10 +29,9 @@ namespace EtcdHa.Commands;
 /// etcd version does not support alarms, the row shows no alarms.</para>
 /// <para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client
 /// certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</para>
-/// <para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control
-/// plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login
-/// counts toward -ResponseTimeout. With -Wait, an SSH login that exceeds -ResponseTimeout is not aborted. The next health check attempt
-/// continues to wait for the same login.</para>
+/// <para>The cmdlet connects directly. If a member does not answer that way, it uses an SSH tunnel to the member's host, and the From
+/// property names that host. Behind a jump host, the tunnel comes first. Use -From to test the connections from one host, such as a control
+/// plane host, to every member. No tunnel opens a listening port on the workstation.</para>
 /// <para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs
 /// differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an
 /// older cluster, or that members were removed after the cluster was created.</para>
@@ -57,8 +56,8 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Wait for a cluster that is starting</summary>
-/// <code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Timeout 300 -ThroughSsh</code>
-/// <para>Connects through SSH and waits until all members are healthy.</para>
+/// <code>$topology | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Timeout 300</code>
+/// <para>Waits until all members are healthy.</para>
 /// </example>
 /// <example>
 /// <summary>Test that a control plane host can reach every member</summary>
@@ -110,14 +109,14 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>
-    /// How long to wait for one endpoint to respond, including the SSH connection and login. Specify a duration such as 90s or 5m, or a
-    /// number of seconds.
+    /// How long to wait for one endpoint to respond. A slow SSH login does not count. Specify a duration such as 90s or 5m, or a number of
+    /// seconds.
     /// </summary>
     [Parameter, Duration(1, 3600)]
     public TimeSpan ResponseTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.
+    /// Connects to each member's client port only through an SSH tunnel to the member's host, without trying it directly.
     /// </summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }
@@ -206,13 +205,20 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         // Piped members can arrive in any order.
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
-        ISshConnector connector = Connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
+        using SilentHosts connector = new(Connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops)));
         SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
-        var direct = new HealthProbe(new EtcdHealthClient(), null, targets);
-        var tunneled = new HealthProbe(new EtcdHealthClient(), connector, targets, FromOf(members[0].Topology));
+        var route = new EtcdRoute(connector.ForOptionalHosts(), targets)
+        {
+            Order = ThroughSsh ? RouteOrder.SshOnly : null,
+            From = FromOf(members[0].Topology),
+            Silent = connector.Ports,
+        };
+        var probe = new HealthProbe(new EtcdHealthClient(), route);
         Dictionary<string, EtcdClientCredentials> credentials = [];
         Dictionary<EtcdTopology, ClusterHosts> hosts = members.Select(work => work.Topology).Distinct()
-            .ToDictionary(topology => topology, topology => new ClusterHosts(connector, member => targets.Resolve(member, topology)));
+            .ToDictionary(
+                topology => topology,
+                topology => new ClusterHosts(connector, member => targets.Resolve(member, topology)) { Silent = connector });
         Dictionary<EtcdTopology, StartWatch> watches =
             hosts.ToDictionary(h => h.Key, h => new StartWatch(h.Key, h.Value, TimeProvider.System));
         try
@@ -229,6 +235,11 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
                 WatchAsync,
                 TimeProvider.System,
                 cancellationToken);
+            if (!route.Tunneled.IsEmpty && !Quiet)
+            {
+                pipeline.WriteHost($"{EtcdRoute.Note}.", Activity);
+            }
+
             RecordFirstBuilds(rows, pipeline);
             Report(HealthCoverage.Complete(Explained([.. rows]), FailedEarlier, pipeline), watches, pipeline);
         }
@@ -238,11 +249,9 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             await Task.WhenAll(hosts.Values.Select(cluster => cluster.DisposeAsync().AsTask()));
         }
 
-        HealthProbe ProbeOf(EtcdTopology topology) => ThroughSsh || topology.ThroughSsh || From is not null ? tunneled : direct;
-
         async Task<EtcdEndpointHealth> CheckAsync(MemberWork work)
         {
-            EtcdEndpointHealth row = await ProbeOf(work.Topology).CheckAsync(
+            EtcdEndpointHealth row = await probe.CheckAsync(
                 work.Topology, work.Member, new(credentials[work.StagingPath], ResponseTimeout), cancellationToken);
             return row with { StagingPath = work.StagingPath };
         }

@@ -40,28 +40,104 @@ public sealed class FindingTests
         ClusterStatus.Of(WithHosts(
             Healthy, h => h with { FreeBytes = freeMiB << 20, Data = h.Data with { DatabaseSize = 100 << 20 } })).State);
 
+    [Fact]
+    public void Members_that_wait_for_their_first_quorum_get_a_rollback_as_the_last_resort()
+    {
+        ClusterFacts silent = WithoutAnswers(row => row with { HasHandshakeTimedOut = true, HasTimedOut = true, IsSlow = true });
+
+        EtcdClusterStatus status = ClusterStatus.Of(WithHosts(silent, h => h with { IsAwaitingFirstQuorum = true }));
+
+        Assert.Contains(status.Findings, f => f.Id == QuorumUnknown);
+        Assert.Contains("-Rollback", status.NextSteps[^1].Command, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Members_that_can_be_reached_neither_directly_nor_through_SSH_get_only_the_two_remedies()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(WithoutAnswers(row => row with { IsRouteBlocked = true }));
+
+        Assert.Equal(Unknown, status.State);
+        Wording.Approve([Assert.Single(status.NextSteps).Description]);
+    }
+
+    [Fact]
+    public void Slow_hosts_get_only_a_longer_timeout_until_that_has_not_helped()
+    {
+        ClusterFacts silent = WithoutAnswers(row => row with { HasTimedOut = true, IsSlow = true });
+        IReadOnlyList<EtcdMember> all = silent.Topology.Members;
+        ClusterFacts slow = (silent with { Hosts = [], SlowHosts = all, TimedOutHosts = all }).With(silent.View);
+
+        EtcdClusterStatus first = ClusterStatus.Of(slow with { Timeout = TimeSpan.FromSeconds(60) });
+        EtcdClusterStatus second = ClusterStatus.Of(slow with { Timeout = ClusterFacts.LongestTimeout });
+
+        Assert.Equal((Unknown, Unknown), (first.State, second.State));
+        Assert.Equal("5m", Assert.Single(first.NextSteps).Parameters["Timeout"]);
+        Assert.Equal(EtcdActionCondition.HostCanReturn, second.NextSteps[0].Condition);
+        Wording.Approve([first.Problems[0], first.NextSteps[0].Description, second.NextSteps[0].Description]);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Silent_members_are_queried_through_SSH_unless_they_wait_for_their_first_quorum(bool isUnreachable)
+    public void The_advice_for_a_host_that_has_timed_out_names_the_timeout_and_not_the_login(bool isConnected)
     {
-        ClusterFacts running = WithHealth(
-            Healthy, h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, HasHandshakeTimedOut = true });
-        EtcdQuorum silent = running.Quorum with
+        EtcdMember[] last = [Healthy.Topology.Members[^1]];
+        ClusterFacts facts = Healthy with
         {
-            IsMemberListKnown = false,
-            Members =
-                [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
+            Hosts = [.. Healthy.Hosts.SkipLast(1)],
+            TimedOutHosts = last,
+            SlowHosts = isConnected ? last : [],
+            Timeout = TimeSpan.FromSeconds(60),
         };
 
-        ClusterFacts facts = WithHosts(running, h => h with { IsAwaitingFirstQuorum = !isUnreachable })
-            .With(running.View with { Quorum = silent, Leader = null });
-        EtcdClusterStatus status = ClusterStatus.Of(facts with { Comparison = [] });
+        IEnumerable<EtcdAction> steps = ClusterStatus.Of(facts.With(Healthy.View)).Findings.Where(f => f.Id == CheckFailed)
+            .SelectMany(f => f.Actions);
 
-        Assert.Contains(status.Findings, f => f.Id == QuorumUnknown);
-        Assert.Equal((isUnreachable, !isUnreachable), (Advises("-ThroughSsh"), Advises("-Rollback")));
+        Assert.NotEmpty(steps);
+        Assert.All(steps, step => Assert.Contains("-Timeout", step.Description, StringComparison.Ordinal));
+        Assert.All(steps, step => Assert.DoesNotContain("login", step.Description, StringComparison.Ordinal));
+    }
 
-        bool Advises(string text) => status.NextSteps.Any(step => step.Command?.Contains(text, StringComparison.Ordinal) == true);
+    [Fact]
+    public void A_status_that_has_run_out_of_time_advises_a_longer_timeout()
+    {
+        ClusterFacts nothing = new(Healthy.Topology, Healthy.Staged, [], Healthy.Now)
+        {
+            Failure = "no answer within 20 s",
+            Timeout = TimeSpan.FromSeconds(20),
+            IsCutOff = true,
+        };
+
+        Assert.Contains("-Timeout '5m'", Assert.Single(ClusterStatus.Of(nothing).NextSteps).Command, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_metrics_leave_out_what_is_unknown_although_the_CA_has_been_read()
+    {
+        ClusterFacts facts = WithHosts(
+            WithoutAnswers(row => row),
+            h => h with { Certificates = h.Certificates.Where(file => file.Key == KubeadmCertificates.CaName).ToDictionary() });
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+
+        Assert.Null(status.CertificateNotAfter);
+        Assert.Equal(
+            ["state", "control_plane_checked", "checked_timestamp_seconds", "findings"],
+            StatusMetrics.Lines([status]).Where(line => line[0] != '#').Select(line => line["etcdha_cluster_".Length..line.IndexOf('{')])
+                .Distinct());
+    }
+
+    [Fact]
+    public void The_first_expiry_includes_the_certificates_of_members_that_have_lost_their_data()
+    {
+        ClusterFacts wiped = ModelFacts.Of(new([Wiped, Wiped, Wiped]));
+        using PemWithKey leaf = Make.Ca();
+        PlacedCertificate server = new(leaf.Pem, Make.Now);
+
+        ClusterFacts facts = WithHosts(
+            wiped, h => h with { Certificates = new Dictionary<string, PlacedCertificate> { [KubeadmCertificates.ServerName] = server } });
+
+        Assert.Equal(server.Document!.NotAfter, ClusterStatus.Of(facts).CertificateNotAfter);
     }
 
     [Theory]
@@ -69,18 +145,9 @@ public sealed class FindingTests
     [InlineData(false, "")]
     public void Members_that_refuse_the_client_certificate_lead_to_that_certificate_and_not_to_the_network(bool hasCaKey, string cmdlet)
     {
-        ClusterFacts running = WithHealth(
-            Healthy,
-            h => new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default, Error = "refused", IsClientRefused = true });
-        EtcdQuorum refusing = running.Quorum with
-        {
-            IsMemberListKnown = false,
-            Members =
-                [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
-        };
-        ClusterFacts facts = running.With(running.View with { Quorum = refusing, Leader = null });
+        ClusterFacts facts = WithoutAnswers(row => row with { Error = "refused", IsClientRefused = true });
 
-        EtcdClusterStatus status = ClusterStatus.Of(facts with { Comparison = [], Staged = facts.Staged with { HasCaKey = hasCaKey } });
+        EtcdClusterStatus status = ClusterStatus.Of(facts with { Staged = facts.Staged with { HasCaKey = hasCaKey } });
 
         Assert.Equal(cmdlet, Assert.Single(status.NextSteps).Cmdlet);
         Wording.Approve([Assert.Single(status.Findings, f => f.Id == QuorumUnknown).Evidence, status.NextSteps[0].Description]);
@@ -680,14 +747,27 @@ public sealed class FindingTests
     {
         EtcdQuorumMember[] members = [.. facts.Quorum.Members.Select(m => m with { Health = change(m.Health!) })];
         ClusterFacts changed = facts.With(facts.View with { Quorum = facts.Quorum with { Members = members } });
-        return changed with { IsThroughSsh = false, UidKeys = new Dictionary<EtcdMember, UidKey>(), Snapshots = [] };
+        return changed with { UidKeys = new Dictionary<EtcdMember, UidKey>(), Snapshots = [] };
+    }
+
+    private static ClusterFacts WithoutAnswers(Func<EtcdEndpointHealth, EtcdEndpointHealth> change)
+    {
+        ClusterFacts running =
+            WithHealth(Healthy, h => change(new() { Endpoint = "", Member = h.Member, Healthy = false, Took = default }));
+        EtcdQuorum silent = running.Quorum with
+        {
+            IsMemberListKnown = false,
+            Members =
+                [.. running.Quorum.Members.Select(m => m with { Id = null, IsLeader = false, ServingState = EtcdServingState.Unknown })],
+        };
+        return running.With(running.View with { Quorum = silent, Leader = null }) with { Comparison = [] };
     }
 
     private static ClusterFacts WithLastHost(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
         => WithHosts(facts, host => host == facts.Hosts[^1] ? change(host) : host);
 
     private static ClusterFacts WithHosts(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
-        => (facts with { Hosts = [.. facts.Hosts.Select(change)], IsThroughSsh = false }).With(facts.View);
+        => (facts with { Hosts = [.. facts.Hosts.Select(change)] }).With(facts.View);
 
     // etcd runs on all hosts, but no member responds.
     private static ClusterFacts WithoutClusterId(EtcdManager manager, Func<InspectedHost, InspectedHost> change)

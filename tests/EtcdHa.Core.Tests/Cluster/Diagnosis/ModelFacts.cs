@@ -61,7 +61,6 @@ internal static class ModelFacts
         });
         return new ClusterFacts(topology, staged, [.. hosts.Select(change ?? (host => host))], Now).With(view) with
         {
-            IsThroughSsh = true,
             Comparison = model.Live != model.Expected ? [] :
             [
                 .. view.Quorum.Members.Where(ClusterView.IsHealthy).Select(m => new EtcdDataComparison

@@ -120,7 +120,8 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         rows = await cluster.WaitAsync(all => all[0] is { Version: not null, LeaderId: null });
 
         Assert.All(rows, row => Assert.False(row.Healthy));
-        Assert.Equal("context deadline exceeded (etcdserver: no leader)", rows[0].Error);
+        Assert.Matches(@"^no answer within \d+ s \(etcdserver: no leader\)$", rows[0].Error);
+        Assert.Equal("context deadline exceeded (etcdserver: no leader)", EtcdHealthText.Error(rows[0]));
         Assert.NotNull(rows[0].Version);
         Assert.NotNull(rows[0].RaftTerm);
         Assert.Null(rows[0].LeaderId);

@@ -48,7 +48,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
         EtcdEndpointHealth row = await TimeOutAsync(Endpoint(silent));
 
-        Assert.Equal("context deadline exceeded (TLS handshake)", row.Error);
+        Assert.Equal("no answer within 1800 s (TLS handshake)", row.Error);
         Assert.True(row.HasHandshakeTimedOut);
     }
 
@@ -60,7 +60,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
         EtcdEndpointHealth row = await TimeOutAsync(Endpoint(silent));
 
-        Assert.Equal("context deadline exceeded", row.Error);
+        Assert.Equal("no answer within 1800 s", row.Error);
     }
 
     [Integration]
@@ -126,7 +126,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
         EtcdEndpointHealth row = await TimeOutAsync(silent);
 
-        Assert.Equal("context deadline exceeded (connecting to 10.0.0.6:2379)", row.Error);
+        Assert.Equal("no answer within 1800 s (connecting to 10.0.0.6:2379)", row.Error);
     }
 
     [Integration]
@@ -183,13 +183,14 @@ public sealed class EtcdHealthFaultTests : IDisposable
     [InlineData(SocketError.NetworkUnreachable, "dial tcp [fd00::6]:2379: connect: network is unreachable")]
     [InlineData(SocketError.TimedOut, "dial tcp [fd00::6]:2379: connect: connection timed out")]
     public void A_connection_failure_is_reported_in_the_wording_of_Go(SocketError error, string expected) =>
-        Assert.Equal(expected, ConnectionFault.OfDial(new SocketException((int)error), "fd00::6", 2379));
+        Assert.Equal(expected, ConnectionFault.OfDial(new SocketException((int)error), "fd00::6", 2379).Message);
 
     [Fact]
     public void An_unknown_host_name_and_a_DNS_timeout_have_different_messages()
     {
-        Assert.Equal("lookup etcd-0: no such host", ConnectionFault.OfLookup(new SocketException((int)SocketError.HostNotFound), "etcd-0"));
-        Assert.Equal("context deadline exceeded (looking up etcd-0)", ConnectionFault.OfLookup(new OperationCanceledException(), "etcd-0"));
+        Assert.Equal(
+            "lookup etcd-0: no such host", ConnectionFault.OfLookup(new SocketException((int)SocketError.HostNotFound), "etcd-0").Message);
+        Assert.Equal("no answer in time (looking up etcd-0)", ConnectionFault.OfLookup(new OperationCanceledException(), "etcd-0").Message);
     }
 
     [Theory]

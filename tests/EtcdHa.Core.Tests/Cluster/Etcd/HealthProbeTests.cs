@@ -13,6 +13,8 @@ public sealed class HealthProbeTests : IDisposable
 {
     private static readonly EtcdTopology Cluster = Make.Topology();
 
+    private static readonly SshTargetResolver Targets = new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+
     private readonly SshConnectionPool _connections = new();
 
     public void Dispose() => _connections.Dispose();
@@ -109,33 +111,33 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_login_that_exceeds_the_timeout_gives_an_unhealthy_row_and_is_reused_by_the_next_check()
+    public async Task A_silent_SSH_host_gives_an_unhealthy_row_and_its_login_is_reused_by_the_next_check()
     {
-        var connector = new SlowConnector();
+        var connector = new SlowConnector { IsSilent = true };
         HealthProbe probe = Probe(new Client(), connector);
 
         EtcdEndpointHealth early = await CheckAsync(probe, Cluster.Members[0], TimeSpan.FromMilliseconds(50));
         connector.Answer.SetResult(new Transport());
         EtcdEndpointHealth late = await CheckAsync(probe, Cluster.Members[0], TimeSpan.FromSeconds(30));
 
-        Assert.Equal((false, "context deadline exceeded (SSH connection to ubuntu@10.0.0.6)"), (early.Healthy, early.Error));
+        Assert.Equal((false, "no answer within 0.05 s (SSH connection to ubuntu@10.0.0.6)"), (early.Healthy, early.Error));
         Assert.True(late.Healthy, late.Error);
         Assert.Equal(1, connector.Logins);
     }
 
     [Fact]
-    public async Task The_time_of_the_SSH_login_is_subtracted_from_the_timeout_of_the_check()
+    public async Task A_slow_login_does_not_count_against_the_member()
     {
         var client = new Client();
         var connector = new SlowConnector();
         HealthProbe probe = Probe(client, connector);
 
-        Task<EtcdEndpointHealth> check = CheckAsync(probe, Cluster.Members[0], TimeSpan.FromSeconds(60));
-        await Task.Delay(100, TestContext.Current.CancellationToken);
+        Task<EtcdEndpointHealth> check = CheckAsync(probe, Cluster.Members[0], TimeSpan.FromMilliseconds(200));
+        await client.TimedOut.Task.Guarded();
         connector.Answer.SetResult(new Transport());
-        await check;
 
-        Assert.InRange(client.Timeout!.Value, TimeSpan.FromTicks(1), TimeSpan.FromSeconds(59.95));
+        Assert.True((await check).Healthy);
+        Assert.Equal(1, connector.Logins);
     }
 
     [Fact]
@@ -151,11 +153,11 @@ public sealed class HealthProbeTests : IDisposable
     }
 
     private HealthProbe Probe(IEtcdHealthClient client, ISshConnector? connector, EtcdSshTarget? from = null)
-        => new(
-            client,
-            connector is null ? null : _connections.CreateConnector(_ => connector),
-            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)),
-            from);
+        => new(client, new(connector is null ? null : _connections.CreateConnector(_ => connector), Targets)
+        {
+            Order = RouteOrder.SshOnly,
+            From = from,
+        });
 
     private static Task<EtcdEndpointHealth> CheckAsync(HealthProbe probe, EtcdMember member, TimeSpan? timeout = null)
         => probe.CheckAsync(Cluster, member, new(null!, timeout ?? TimeSpan.FromSeconds(30)), TestContext.Current.CancellationToken);
@@ -165,6 +167,10 @@ public sealed class HealthProbeTests : IDisposable
         public TaskCompletionSource<ISshTransport> Answer { get; } = new();
 
         public int Logins { get; private set; }
+
+        public bool IsSilent { get; init; }
+
+        public TimeSpan SilenceOf(ResolvedSshTarget target) => IsSilent ? TimeSpan.FromSeconds(1) : TimeSpan.Zero;
 
         public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
         {
@@ -179,7 +185,7 @@ public sealed class HealthProbeTests : IDisposable
 
         public IReadOnlyList<(Uri Url, bool IsThroughSsh)> Queried => _queried;
 
-        public TimeSpan? Timeout { get; private set; }
+        public TaskCompletionSource TimedOut { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public string? MemberId { get; init; }
 
@@ -191,7 +197,6 @@ public sealed class HealthProbeTests : IDisposable
         {
             lock (_queried)
             {
-                Timeout = commandTimeout;
                 _queried.Add((endpoint.ClientUrl, endpoint.Dial is not null));
             }
 
@@ -200,14 +205,18 @@ public sealed class HealthProbeTests : IDisposable
             {
                 if (endpoint.Dial is not null)
                 {
-                    await endpoint.Dial(endpoint.Host, endpoint.ClientUrl.Port, cancellationToken);
+                    using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+                    limit.CancelAfter(commandTimeout!.Value);
+                    await endpoint.ConnectAsync(limit.Token);
                 }
 
                 return row;
             }
-            catch (EtcdSshException e)
+            catch (EtcdConnectionException e)
             {
-                return row with { Healthy = false, Error = e.Message };
+                cancellationToken.ThrowIfCancellationRequested();
+                TimedOut.TrySetResult();
+                return row with { Healthy = false, Error = e.Describe(commandTimeout!.Value), HasTimedOut = e.TimedOutAt is not null };
             }
         }
 

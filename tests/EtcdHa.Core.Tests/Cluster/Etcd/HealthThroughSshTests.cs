@@ -58,10 +58,8 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
     private async Task<EtcdEndpointHealth> CheckAsync(ISshTransport transport, int port, CancellationToken cancellationToken)
     {
         EtcdClientCredentials credentials = _ca.Client();
-        HealthProbe probe = new(
-            new EtcdHealthClient(),
-            new FakeSshConnector(_ => transport),
-            new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)));
+        SshTargetResolver targets = new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
+        HealthProbe probe = new(new EtcdHealthClient(), new(new FakeSshConnector(_ => transport), targets) { Order = RouteOrder.SshOnly });
         EtcdTopology topology = Make.Topology();
         var listed = new EtcdClusterMember("9", "infra9", [], [$"https://127.0.0.1:{port}"], IsLearner: false);
         return await probe.CheckAsync(

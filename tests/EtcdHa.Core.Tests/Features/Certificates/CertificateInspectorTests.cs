@@ -8,6 +8,7 @@ using EtcdHa.Core.Tests.Cluster.Etcd;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Transport.Shell;
+using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Core.Tests.Features.Certificates;
 
@@ -199,7 +200,11 @@ public sealed class CertificateInspectorTests : IDisposable
     private static async Task<EtcdCertificateStatus[]> InspectAsync(TestHost host, EtcdTopology topology, bool directFirst = true)
     {
         ConcurrentQueue<EtcdCertificateStatus> rows = [];
-        await Inspector(host).InspectMemberAsync(Place(topology), () => TestHost.Target, directFirst, rows.Enqueue);
+        EtcdRoute route = new(host.Connector, new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)))
+        {
+            From = directFirst ? null : new("ubuntu@host"),
+        };
+        await Inspector(host).InspectMemberAsync(Place(topology), () => TestHost.Target, route, rows.Enqueue);
         return [.. rows];
     }
 

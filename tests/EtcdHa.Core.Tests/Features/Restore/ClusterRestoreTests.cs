@@ -86,7 +86,7 @@ public sealed class ClusterRestoreTests
 
         ClusterRestore.RequirePlanned(planned);
         Assert.All(
-            others.Select(list => planned with { Members = list }).Append(planned with { IsMemberListKnown = false }),
+            others.Select(list => planned with { Members = list }),
             found => Assert.Equal("RestoreMemberListMismatch", ErrorOf(() => ClusterRestore.RequirePlanned(found))));
     }
 

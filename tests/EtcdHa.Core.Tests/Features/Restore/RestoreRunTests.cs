@@ -534,7 +534,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     private EtcdClusterClient Health(ClusterHosts hosts) => new(
-        new HealthProbe(_etcd, null, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true))),
+        new HealthProbe(_etcd, new(null, new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)))),
         hosts,
         Cluster.StagingPath,
         HangGuard.Limit);

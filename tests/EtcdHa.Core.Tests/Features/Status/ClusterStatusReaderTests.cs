@@ -87,7 +87,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         using var shared = new SshConnectionPool(keepsIdle: false);
         var reader = new ClusterStatusReader(
             shared.CreateConnector(_ => connector), Targets,
-            new() { Route = EtcdRoute.Ssh, Parts = WithoutHosts, Limits = FactLimits.Within(TimeSpan.FromSeconds(80)) },
+            new() { IsThroughSsh = true, Parts = WithoutHosts, Limits = FactLimits.Within(TimeSpan.FromSeconds(80)) },
             TimeProvider.System);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
@@ -113,8 +113,8 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
     private static SshTargetResolver Targets => new(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
 
     private static ClusterStatusReader Reader(TimeSpan timeout) => new(
-        new FakeSshConnector(_ => throw new InvalidOperationException("No host is logged in to.")), Targets,
-        new() { Route = EtcdRoute.Direct, Parts = WithoutHosts, Limits = FactLimits.Within(timeout) }, TimeProvider.System);
+        new FakeSshConnector(_ => throw new EtcdSshException(EtcdError.SshConnectionLost, "fake")), Targets,
+        new() { Parts = WithoutHosts, Limits = FactLimits.Within(timeout) }, TimeProvider.System);
 
     private sealed class Host : ISshTransport
     {

@@ -42,7 +42,7 @@ public sealed partial class StatusReportTests
         string[] lines = StatusReport.For(EtcdStatusFormat.Nagios, [Healthy, ClusterStatusTests.Status("???", "a|b")]).Text.Split('\n');
         Assert.StartsWith("ETCD UNKNOWN - 2 clusters: 1 Unknown, 1 Ok | ", lines[0], StringComparison.Ordinal);
         Assert.Equal(
-            "a/b: Unknown, 0 of 3 healthy: no member returned the member list; infra0, infra1, infra2: connection refused", lines[1]);
+            "a/b: Unknown: no member returned the member list; infra0, infra1, infra2: connection refused", lines[1]);
     }
 
     [Fact]

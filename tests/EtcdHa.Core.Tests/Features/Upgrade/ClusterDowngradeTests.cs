@@ -66,7 +66,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
         Write(staging.KeyPath(Topology.Members[0], KubeadmCertificates.HealthcheckClientName), key);
         var targets = new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true));
         _client = new EtcdClusterClient(
-            new HealthProbe(new EtcdHealthClient(), null, targets), null!, staging.Path, TimeSpan.FromSeconds(20));
+            new HealthProbe(new EtcdHealthClient(), new(null, targets)), null!, staging.Path, TimeSpan.FromSeconds(20));
     }
 
     public async ValueTask DisposeAsync()

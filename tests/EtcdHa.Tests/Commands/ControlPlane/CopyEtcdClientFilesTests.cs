@@ -93,7 +93,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
                 All<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -From $target -Client ApiServer -ResponseTimeout 1");
             Assert.Equal(3, rows.Length);
             Assert.All(rows, row => Assert.Equal(
-                (false, $"context deadline exceeded (SSH connection to admin@{silent})", $"admin@{silent}"),
+                (false, $"no answer within 1 s (SSH connection to admin@{silent})", $"admin@{silent}"),
                 (row.Healthy, row.Error, row.From)));
         }
         finally

@@ -10,6 +10,14 @@ public sealed class BaseClassTests : CommandTest
 {
     private CmdletInfo[] Cmdlets => All<CmdletInfo>("Get-Command -Module EtcdHa");
 
+    [Fact]
+    public void Every_cmdlet_that_takes_a_credential_also_takes_the_other_login_parameters() => Assert.Empty(
+        from cmdlet in Cmdlets
+        where cmdlet.Parameters.ContainsKey("Credential")
+        from name in (string[])["SudoPassword", "KeyPassphrase"]
+        where !cmdlet.Parameters.ContainsKey(name)
+        select $"{cmdlet.Name} -{name}");
+
     [Theory]
     [InlineData("Restore-EtcdCluster")]
     [InlineData("Add-EtcdMember")]

@@ -23,6 +23,13 @@ internal sealed class LabSession : IDisposable
     public void ConfirmRefresh(bool answer)
         => _session.Host.Confirm(caption => answer && caption.EndsWith("Confirm the refresh", StringComparison.Ordinal));
 
+    /// <summary>Answers every question with Yes, after an action that happens while the operator reads it.</summary>
+    public void ConfirmAfter(Action action) => _session.Host.Confirm(_ =>
+    {
+        action();
+        return true;
+    });
+
     public void Set(string name, object? value) => _session.Runspace.SessionStateProxy.SetVariable(name, value);
 
     public IReadOnlyList<T> Get<T>(string name)

@@ -31,6 +31,8 @@ internal sealed class OperatorFolder : IDisposable
 
     public string ImportWarnings { get; private set; } = "";
 
+    public LabSession Session => _session;
+
     private string Prologue
         => $"$ConfirmPreference = 'None'; Set-Location '{Path}'; function global:T {{ Import-EtcdTopology ./etcd.yaml }}";
 

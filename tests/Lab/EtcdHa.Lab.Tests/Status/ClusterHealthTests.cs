@@ -86,13 +86,13 @@ public sealed class ClusterHealthTests(LabCluster cluster) : LabTest(cluster)
         => Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
 
     [LabFact]
-    public void ThroughSsh_reports_healthy_members_when_the_client_port_is_blocked_from_the_workstation()
+    public void The_members_are_healthy_through_SSH_when_the_client_port_is_blocked_from_the_workstation()
     {
         using IDisposable closed = Firewall.Drop("tcp dport 2379");
 
-        Assert.Equal([false], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet -ResponseTimeout 1"));
-        IReadOnlyList<EtcdEndpointHealth> rows =
-            Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging -ThroughSsh");
+        IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -StagingPath $staging");
+
+        Assert.All(rows, row => Assert.NotNull(row.From));
         Assert.Equal(3, rows.Count);
         Assert.All(rows, row => Assert.True(row.Healthy, row.Error));
         Assert.Equal(Cluster.Built.Health.Select(r => r.MemberId).Order(), rows.Select(r => r.MemberId).Order());

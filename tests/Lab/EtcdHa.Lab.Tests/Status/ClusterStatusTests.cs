@@ -27,13 +27,37 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
     [LabTheory]
     [InlineData("tcp dport 2379 ip length gt 100")]
     [InlineData("tcp dport 2379")]
-    public void For_a_healthy_cluster_that_the_workstation_cannot_reach_the_only_advice_is_ThroughSsh(string dropped)
+    public void A_healthy_cluster_that_the_workstation_cannot_reach_directly_is_Ok_with_a_note(string dropped)
     {
         using IDisposable _ = Firewall.Drop(dropped);
 
         EtcdClusterStatus status = Assert.Single(Run<EtcdClusterStatus>(Status));
 
-        Assert.Contains("ThroughSsh", Assert.Single(status.NextSteps).Parameters);
+        Assert.Equal((EtcdClusterState.Ok, ""), (status.State, status.Reason));
+        Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.QueriedThroughSsh);
+    }
+
+    [LabFact]
+    public void A_member_that_pauses_for_longer_than_its_first_limit_is_healthy()
+    {
+        Hosts[2].Root("pkill -STOP -x etcd; systemd-run --quiet --collect sh -c 'sleep 8; pkill -CONT -x etcd'");
+
+        EtcdClusterStatus status = Assert.Single(Run<EtcdClusterStatus>(Status));
+
+        Assert.Equal(3, status.Healthy);
+    }
+
+    [LabFact]
+    public void Without_any_answer_the_expiry_and_the_healthy_members_are_left_out_of_the_metrics()
+    {
+        using IDisposable _ = Firewall.Drop("tcp dport { 22, 2379, 2380 }");
+
+        EtcdClusterStatus status = Assert.Single(Run<EtcdClusterStatus>($"{Status} -OutVariable status"));
+        string metrics = Run<string>("$status | Export-EtcdStatus -Format Prometheus").Single();
+
+        Assert.Equal((EtcdClusterState.Unknown, null), (status.State, status.CertificateNotAfter));
+        Assert.DoesNotMatch(@"etcdha_cluster_(certificate\w+|healthy|fault_tolerance)\{", metrics);
+        Assert.Contains("-Timeout", status.NextSteps[0].Description, StringComparison.Ordinal);
     }
 
     [LabFact]

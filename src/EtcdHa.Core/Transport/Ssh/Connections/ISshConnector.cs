@@ -14,4 +14,7 @@ internal interface ISshConnector
     /// <exception cref="EtcdSshException">The host cannot be reached. Subclasses indicate a rejected host key or a failed
     /// login.</exception>
     Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken);
+
+    /// <summary>How long a connection attempt has been waiting for the host's first byte; zero if none is waiting for it.</summary>
+    TimeSpan SilenceOf(ResolvedSshTarget target) => TimeSpan.Zero;
 }

@@ -47,6 +47,8 @@ internal sealed class RetryingSshConnector(
         }
     }
 
+    public TimeSpan SilenceOf(ResolvedSshTarget target) => connector.SilenceOf(target);
+
     private static TimeSpan Pause(int attempt)
     {
         TimeSpan most = FirstPause * Math.Pow(2, attempt - 1);

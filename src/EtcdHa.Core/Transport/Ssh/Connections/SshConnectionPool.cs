@@ -83,7 +83,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 
             // Task.Run, because connecting reads key files and known_hosts, which must not happen under the pool's lock.
             Shared connection = found
-                ?? new(target, Task.Run(() => connector.ConnectAsync(target, _closing.Token), CancellationToken.None));
+                ?? new(target, connector, Task.Run(() => connector.ConnectAsync(target, _closing.Token), CancellationToken.None));
             if (found is null)
             {
                 _connections.Add(connection);
@@ -110,6 +110,18 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
         _ = connection.CloseAsync();
     }
 
+    // The attempt may be that of an earlier cmdlet in the pipeline.
+    private TimeSpan SilenceOf(ResolvedSshTarget target)
+    {
+        Shared? connection;
+        lock (_lock)
+        {
+            connection = Find(target);
+        }
+
+        return connection is { Opened.IsCompleted: false } ? connection.Opener.SilenceOf(target) : TimeSpan.Zero;
+    }
+
     private Shared? Find(ResolvedSshTarget target) =>
         _connections.Find(c => c.IsUsable && SshTargetComparer.Instance.Equals(c.Target, target));
 
@@ -126,11 +138,15 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 
         public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken) =>
             _pool.ConnectAsync(_opener, target, cancellationToken);
+
+        public TimeSpan SilenceOf(ResolvedSshTarget target) => _pool.SilenceOf(target);
     }
 
     // A connection that is open or being opened. Its settable properties need the pool's lock.
-    private sealed class Shared(ResolvedSshTarget target, Task<ISshTransport> opened)
+    private sealed class Shared(ResolvedSshTarget target, ISshConnector opener, Task<ISshTransport> opened)
     {
+        public ISshConnector Opener => opener;
+
         public ResolvedSshTarget Target => target;
 
         public Task<ISshTransport> Opened => opened;

@@ -52,6 +52,8 @@ internal sealed class UnknownHostKeys(ISshConnector connector, Func<string, Task
         throw unknown;
     }
 
+    public TimeSpan SilenceOf(ResolvedSshTarget target) => connector.SilenceOf(target);
+
     private static string List(IEnumerable<Offer> offers) => string.Join(
         '\n', offers.Select(offer => $"  {offer.Name.Text}  {offer.Key.Type}  {offer.Key.Fingerprint}").Order(StringComparer.Ordinal));
 

@@ -11,4 +11,7 @@ internal sealed class SshChannelRefusedException(uint reason, string description
     public const uint UnknownType = 3;
 
     public uint Reason { get; } = reason;
+
+    /// <summary>Whether the destination has refused the connection. OpenSSH and Dropbear send the text of the system's error.</summary>
+    public bool IsPortClosed { get; } = description.Contains("refused", StringComparison.OrdinalIgnoreCase) && reason == ConnectFailed;
 }

@@ -16,9 +16,17 @@ internal sealed class SshJumps(ISshConnector hops)
     private const int MaximumPreBannerLength = 1024;
     private static readonly TimeSpan PreBannerTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>Returns the jump host that connects to the target, with the jump hosts that lead to it.</summary>
+    public static ResolvedSshTarget LastHopOf(ResolvedSshTarget target)
+        => target.JumpHosts[^1] with { JumpHosts = [.. target.JumpHosts.SkipLast(1)] };
+
+    /// <inheritdoc cref="ISshConnector.SilenceOf"/>
+    public TimeSpan SilenceOfLastHop(ResolvedSshTarget target) => hops.SilenceOf(LastHopOf(target));
+
+    /// <param name="forwarding">Called when the last jump host starts to connect to the target.</param>
     /// <returns>The route, which the caller must dispose of; null if the host has no jump host.</returns>
     /// <exception cref="EtcdSshException">Connecting to the last jump host failed, or that jump host cannot reach the target.</exception>
-    public async Task<SshRoute?> OpenAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
+    public async Task<SshRoute?> OpenAsync(ResolvedSshTarget target, CancellationToken cancellationToken, Action? forwarding = null)
     {
         if (target.JumpHosts.Count == 0)
         {
@@ -26,6 +34,7 @@ internal sealed class SshJumps(ISshConnector hops)
         }
 
         ISshTransport hop = await HopAsync(target, cancellationToken);
+        forwarding?.Invoke();
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(target.ConnectTimeout);
         try
@@ -84,5 +93,5 @@ internal sealed class SshJumps(ISshConnector hops)
     private static bool IsSsh(ReadOnlySpan<byte> received) => received.StartsWith("SSH-"u8) || received.IndexOf("\nSSH-"u8) >= 0;
 
     private Task<ISshTransport> HopAsync(ResolvedSshTarget target, CancellationToken cancellationToken) =>
-        hops.ConnectAsync(target.JumpHosts[^1] with { JumpHosts = [.. target.JumpHosts.SkipLast(1)] }, cancellationToken);
+        hops.ConnectAsync(LastHopOf(target), cancellationToken);
 }

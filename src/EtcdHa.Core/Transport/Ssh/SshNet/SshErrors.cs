@@ -38,7 +38,7 @@ internal static class SshErrors
             SshConnectionException e when e.Message.Contains(TooManyTries, StringComparison.OrdinalIgnoreCase) && login is not null
                 => TooMany(e, subject, login),
             TimeoutException or SshOperationTimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut }
-                => ConnectTimeout(cause, target),
+                => ConnectTimeout(cause, target, isLoginSlow: connection.ServerVersion is not null),
             SocketException e => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Clause(e.Message)) { Subject = subject },
             SshConnectionException { DisconnectReason: DisconnectReason.KeyExchangeFailed } when !IsUnverified(cause)
                 => NoCommonAlgorithm(cause, target, connection),
@@ -97,8 +97,12 @@ internal static class SshErrors
             Subject = target.ToString(),
         };
 
-    public static EtcdSshException ConnectTimeout(Exception cause, ResolvedSshTarget target) =>
-        new(cause, EtcdError.SshConnectTimeout, EndPoint(target), target.ConnectTimeout.TotalSeconds) { Subject = target.ToString() };
+    public static EtcdSshException ConnectTimeout(Exception cause, ResolvedSshTarget target, bool isLoginSlow = false) =>
+        new(cause, EtcdError.SshConnectTimeout, EndPoint(target), target.ConnectTimeout.TotalSeconds)
+        {
+            Subject = target.ToString(),
+            IsLoginSlow = isLoginSlow,
+        };
 
     private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.HostKeys;
@@ -22,6 +23,7 @@ internal sealed class SshNetConnector : ISshConnector
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
     private readonly ConcurrentDictionary<ResolvedSshTarget, EtcdSshException> _rejectedPasswords = new(SshTargetComparer.Instance);
+    private readonly ConcurrentDictionary<ResolvedSshTarget, Func<TimeSpan>> _silences = new(SshTargetComparer.Instance);
 
     /// <param name="hops">Opens and shares the connections to jump hosts. If null, this instance opens them, and closes each when it is
     /// unused.</param>
@@ -83,16 +85,32 @@ internal sealed class SshNetConnector : ISshConnector
                 _rejectedPasswords[target] = e;
                 throw;
             }
+            finally
+            {
+                _silences.TryRemove(target, out _);
+            }
         }
     }
+
+    public TimeSpan SilenceOf(ResolvedSshTarget target) => _silences.GetValueOrDefault(target)?.Invoke() ?? TimeSpan.Zero;
 
     private async Task<ISshTransport> TryAsync(
         ResolvedSshTarget target, SshLogin login, KnownHosts knownHosts, CancellationToken cancellationToken)
     {
+        long start = Stopwatch.GetTimestamp();
+        if (target.JumpHosts.Count > 0)
+        {
+            _silences[target] = () => _jumps.SilenceOfLastHop(target);
+        }
+
         SshRoute? route;
         try
         {
-            route = await _jumps.OpenAsync(target, cancellationToken);
+            route = await _jumps.OpenAsync(target, cancellationToken, forwarding: () =>
+            {
+                start = Stopwatch.GetTimestamp();
+                _silences[target] = () => Stopwatch.GetElapsedTime(start);
+            });
         }
         catch
         {
@@ -101,6 +119,7 @@ internal sealed class SshNetConnector : ISshConnector
         }
 
         Attempt attempt = new(target, login, knownHosts, route);
+        _silences[target] = () => attempt.Connection.ServerVersion is null ? Stopwatch.GetElapsedTime(start) : TimeSpan.Zero;
         Task connected = Blocking.Run(attempt.Client.Connect);
         try
         {

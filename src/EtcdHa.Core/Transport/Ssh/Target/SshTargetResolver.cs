@@ -17,6 +17,11 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private readonly SshPaths _paths = new(environment);
 
+    private TimeSpan LeastConnectTimeout { get; init; }
+
+    /// <summary>Returns a resolver that raises shorter connect timeouts.</summary>
+    public SshTargetResolver Allowing(TimeSpan connectTimeout) => new(environment, secrets) { LeastConnectTimeout = connectTimeout };
+
     /// <param name="member">Without an SSH target, the connection goes to its IP address.</param>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>, <c>SshCertificateFileMissing</c>.</exception>
     /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>.
@@ -59,6 +64,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         config.Complete(userName, port);
         SecureString? password = own.Password ?? given.Password;
         SecureString? passphrase = own.KeyPassphrase ?? given.KeyPassphrase;
+        TimeSpan connectTimeout = own.ConnectTimeout ?? shared.ConnectTimeout ?? config.ConnectTimeout ?? DefaultConnectTimeout;
         ResolvedSshTarget target = new(
             config.HostName,
             port,
@@ -67,7 +73,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             _paths.KnownHostsFiles(own.KnownHostsFile ?? shared.KnownHostsFile, config),
             policy,
             policy == EtcdHostKeyPolicy.Pinned ? Fingerprint(own.HostKeyFingerprint, subject) : null,
-            own.ConnectTimeout ?? shared.ConnectTimeout ?? config.ConnectTimeout ?? DefaultConnectTimeout)
+            connectTimeout > LeastConnectTimeout ? connectTimeout : LeastConnectTimeout)
         {
             HostKeyAlias = config.HostKeyAlias,
             RevokedHostKeysFiles = [.. config.HostKeyFiles("RevokedHostKeys") ?? []],
