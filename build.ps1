@@ -25,13 +25,19 @@ Format    Checks the code style and runs the analyzers. Changes nothing.
 Lab       Starts three hosts on this machine, builds an etcd cluster on them, and shows its health.
           Where the hosts cannot start, runs examples/Invoke-EtcdDemo.ps1 instead.
 LabDown   Stops and removes the lab hosts.
-Benchmark Compares the module with other tools on seven lab hosts. Prints a table and writes output/speed.json and speed.svg.
+Benchmark Compares the module with the same work by hand on three lab hosts. Prints a table and writes output/speed.json.
 
 .PARAMETER Part
 The parts of Test, CI, Soak or Approve to run, separated by commas. tests/Tiers.ps1 lists them. Default: all.
 
 .PARAMETER Scenario
-The scenarios that Benchmark measures. docs/speed.md lists them. Default: all.
+The scenarios that Benchmark measures, separated by commas. docs/speed.md lists them. Default: all.
+
+.PARAMETER Rounds
+How often Benchmark repeats each measurement. By default, each scenario has its own number.
+
+.PARAMETER Record
+Makes Benchmark write its results to docs/speed.md and docs/speed.json. The scenarios that it did not measure keep their rows.
 
 .PARAMETER KubernetesPath
 A folder with kubelet, kubeadm, kubectl, kube-apiserver, kube-controller-manager and kube-scheduler for the lab.
@@ -45,6 +51,11 @@ param(
     [string[]] $Part = @(),
 
     [string[]] $Scenario = @(),
+
+    [ValidateRange(1, 1000)]
+    [int] $Rounds,
+
+    [switch] $Record,
 
     [string] $KubernetesPath
 )
@@ -299,18 +310,21 @@ function Invoke-Mutation {
 
 function Invoke-Benchmark {
     if ($obstacle = Get-LabObstacle) { throw "The benchmark runs on the lab, which cannot start, because $obstacle." }
-    Invoke-Step (New-BuildStep)
-    New-Package
-    $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net10.0/EtcdHa.Benchmarks.dll", '--scenarios'
+    Invoke-Step (New-BuildStep tests/EtcdHa.Benchmarks)
+    Invoke-Package
+    $runner = 'dotnet', 'exec', "$root/tests/EtcdHa.Benchmarks/bin/Release/net10.0/EtcdHa.Benchmarks.dll"
+    $names = @($Scenario -split ',' | Where-Object { $_ })
     $own = Get-Lab etcdha-benchmark
     try {
-        if (-not $Scenario -or $Scenario -contains 'RealRollback') { Invoke-Program @own fetch real }
-        Invoke-Step (New-LabStep etcdha-benchmark -HostCount 7)
-        Invoke-Program @own exec @runner "$root/output/EtcdHa/$version/EtcdHa.psd1" "$root/output/speed.json" @Scenario
+        # The kubeadm guide needs the real kubeadm.
+        if (-not $names -or $names -contains 'Install') { Invoke-Program @own fetch real }
+        Invoke-Step (New-LabStep etcdha-benchmark -HostCount 3)
+        Invoke-Program @own exec @runner measure "$root/output/EtcdHa/$version/EtcdHa.psd1" "$root/output/speed.json" $Rounds @names
     }
     finally {
         Invoke-Program @own down
     }
+    if ($Record) { Invoke-Program @runner record "$root/output/speed.json" "$root/docs/speed.md" }
 }
 
 switch ($Task) {

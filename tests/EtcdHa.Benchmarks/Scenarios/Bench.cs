@@ -4,38 +4,24 @@ namespace EtcdHa.Benchmarks.Scenarios;
 internal sealed class Bench : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-benchmark-");
+    private (LabCluster Cluster, int Megabytes)? _running;
     private int _paths;
 
-    private Bench(string import, Prompt warm, string guideTool)
+    private Bench(string import, Prompt warm)
     {
         Import = import;
         Warm = warm;
-        GuideTool = guideTool;
     }
-
-    public static IReadOnlyList<EtcdMember> Hosts
-        => [.. Lab("HOSTS").Split(' ').Select(host => host.Split('=')).Select(host => new EtcdMember(host[0], host[1]))];
-
-    /// <summary>The kubeadm on the PATH; null if there is none.</summary>
-    public static string? Kubeadm
-        => Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(p => Path.Combine(p, "kubeadm")).FirstOrDefault(File.Exists);
 
     public string Import { get; }
     public Prompt Warm { get; }
-    public string GuideTool { get; }
 
     public static async Task<Bench> OpenAsync(string module)
     {
         string import = $"Import-Module '{module}'";
         Prompt warm = await Prompt.StartAsync();
         await warm.RunAsync(import);
-        string guideTool = "openssl";
-        if (Kubeadm is { } kubeadm)
-        {
-            guideTool = "kubeadm " + (await Programs.RunAsync(kubeadm, "", "version", "-o", "short")).Trim();
-        }
-
-        return new Bench(import, warm, guideTool);
+        return new Bench(import, warm);
     }
 
     public static string Lab(string name) => Environment.GetEnvironmentVariable("ETCDHA_LAB_" + name)
@@ -45,6 +31,24 @@ internal sealed class Bench : IDisposable
     public static Task<string> RunLabAsync(params string[] arguments) => Programs.RunAsync(Lab("COMMAND"), "", arguments);
 
     public static string Script(string name) => Path.Combine(AppContext.BaseDirectory, "Scenarios", name);
+
+    /// <summary>Returns a healthy cluster with that much data. The previous scenario's cluster is reused if it has the same size.</summary>
+    public async Task<LabCluster> RunningClusterAsync(int megabytes = 0)
+    {
+        if (_running is { } running && running.Megabytes == megabytes)
+        {
+            return running.Cluster;
+        }
+
+        LabCluster cluster = new(this);
+        await NewCluster.BuildAsync(Warm, cluster, NewCluster.Install);
+        await cluster.RivalAsync("fill", $"{megabytes}");
+        _running = (cluster, megabytes);
+        return cluster;
+    }
+
+    /// <summary>Makes the next scenario build a new cluster.</summary>
+    public void DiscardCluster() => _running = null;
 
     public string NewPath() => Path.Combine(_folder.FullName, $"{++_paths}");
 

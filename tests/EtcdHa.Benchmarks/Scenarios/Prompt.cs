@@ -39,6 +39,27 @@ internal sealed class Prompt : IDisposable
     public async Task<double> RunAsync(string line)
     {
         await _pwsh.StandardInput.WriteLineAsync(line.ReplaceLineEndings(" "));
+        return await ReadAnswerAsync(line);
+    }
+
+    /// <returns>The value of a numeric expression.</returns>
+    public async Task<double> EvaluateAsync(string expression)
+    {
+        // The value arrives as a first answer, and the duration of the line as a second.
+        double value = await RunAsync($"[Console]::WriteLine(\"{AnswerPrefix}$({expression})\")");
+        await ReadAnswerAsync(expression);
+        return value;
+    }
+
+    public void Dispose()
+    {
+        _pwsh.Kill();
+        _pwsh.WaitForExit();
+        _pwsh.Dispose();
+    }
+
+    private async Task<double> ReadAnswerAsync(string line)
+    {
         string? answer;
         do
         {
@@ -47,19 +68,12 @@ internal sealed class Prompt : IDisposable
         }
         while (answer?.StartsWith(AnswerPrefix, StringComparison.Ordinal) == false);
 
-        if (!double.TryParse(answer?[AnswerPrefix.Length..], CultureInfo.InvariantCulture, out double took))
+        if (!double.TryParse(answer?[AnswerPrefix.Length..], CultureInfo.InvariantCulture, out double number))
         {
             throw new InvalidOperationException($"{line}: {answer}");
         }
 
-        return took;
-    }
-
-    public void Dispose()
-    {
-        _pwsh.Kill();
-        _pwsh.WaitForExit();
-        _pwsh.Dispose();
+        return number;
     }
 
     private long Peak()

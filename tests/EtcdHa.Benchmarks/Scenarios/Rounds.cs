@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace EtcdHa.Benchmarks.Scenarios;
 
 /// <summary>The rivals take turns, so that other load on the machine slows all of them equally.</summary>
@@ -18,13 +16,5 @@ internal static class Rounds
         }
 
         return values;
-    }
-
-    /// <returns>Milliseconds.</returns>
-    public static async Task<double> TimeAsync(Func<Task> work)
-    {
-        long start = Stopwatch.GetTimestamp();
-        await work();
-        return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
     }
 }

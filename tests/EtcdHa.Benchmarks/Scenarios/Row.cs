@@ -1,49 +1,52 @@
-using System.Globalization;
+using static System.FormattableString;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
 /// <summary>One measurement, and the rival that it is compared with.</summary>
 /// <param name="What">What the module did.</param>
 /// <param name="Samples">One value per round.</param>
-/// <param name="Rival">The manual procedure that did the same work in the same rounds; null if there is none.</param>
+/// <param name="Rival">The work that was measured for comparison in the same run; null if there is none.</param>
 /// <param name="RivalSamples">The rival's value in each round.</param>
 internal sealed record Row(string What, IReadOnlyList<double> Samples, string? Rival = null, IReadOnlyList<double>? RivalSamples = null)
 {
-    public const string Heading = "| Scenario | EtcdHa | Compared with | Time | Ratio | Target |\n| --- | --: | --- | --: | --: | --- |";
+    public const string Heading = """
+        | Operation | EtcdHa | Compared with | Time | Result | Target |
+        | --- | --: | --- | --: | --: | --- |
+        """;
+
+    // The time that Get-EtcdCluster gives one host by default.
+    private const double TimeoutMilliseconds = 10_000;
 
     public string Unit { get; init; } = "ms";
 
-    /// <summary>The upper limit for the ratio, or for the value if there is no rival.</summary>
-    public double? Target { get; init; }
+    /// <summary>Whether the result is the difference to the rival in timeouts, instead of the ratio.</summary>
+    public bool CountsTimeouts { get; init; }
 
-    /// <summary>The reason that is printed if the target is missed.</summary>
-    public string? IfMissed { get; init; }
-
-    /// <summary>The name of the row in the chart; null if the chart omits the row. The row must have a rival.</summary>
-    public string? Label { get; init; }
-
-    public double Value => Median(Samples);
-    public double? RivalValue => RivalSamples is null ? null : Median(RivalSamples);
-    public double? Ratio => Value / RivalValue;
-    public bool? IsMet => Target is null ? null : (Ratio ?? Value) <= Target;
-
-    public static double Median(IEnumerable<double> values)
-    {
-        double[] sorted = [.. values.Order()];
-        return sorted[sorted.Length / 2];
-    }
+    /// <summary>The upper limit for the result, or for the value if there is no rival.</summary>
+    public required double Target { get; init; }
 
     public override string ToString()
     {
-        string? limit = Rival is null ? Amount(Target) : Target?.ToString(CultureInfo.InvariantCulture);
-        string target = IsMet is { } isMet ? $"≤ {limit}: {(isMet ? "met" : $"**missed** {IfMissed}".TrimEnd())}" : "";
-        return FormattableString.Invariant($"| {What} | {Amount(Value)} | {Rival} | {Amount(RivalValue)} | {Ratio:0.00} | {target} |");
+        double value = Median(Samples);
+        if (RivalSamples is null)
+        {
+            return $"| {What} | {Amount(value)} | | | | {Verdict(value, Amount(Target))} |";
+        }
+
+        double rival = Median(RivalSamples);
+        double result = CountsTimeouts ? Math.Round((value - rival) / TimeoutMilliseconds, 1) : Math.Round(value / rival, 2);
+        string shown = CountsTimeouts ? Invariant($"{result:+0.0;-0.0;0.0} timeouts") : Invariant($"{result:0.00} times");
+        return $"| {What} | {Amount(value)} | {Rival} | {Amount(rival)} | {shown} | {Verdict(result, Invariant($"{Target:0.0}"))} |";
     }
 
-    private string Amount(double? value) => value switch
+    private static double Median(IEnumerable<double> values)
     {
-        null => "",
-        >= 1000 when Unit == "ms" => FormattableString.Invariant($"{value / 1000:0.0#} s"),
-        _ => FormattableString.Invariant($"{value:0} {Unit}"),
-    };
+        double[] sorted = [.. values.Order()];
+        return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
+    }
+
+    private string Verdict(double result, string limit) => $"{limit}, {(result <= Target ? "met" : "**missed**")}";
+
+    private string Amount(double value)
+        => Unit == "ms" && value >= 1000 ? Invariant($"{value / 1000:0.0} s") : Invariant($"{value:0} {Unit}").TrimEnd();
 }

@@ -1,67 +1,75 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
-using System.Text.Json;
 
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>
-/// Measures the commands that an operator waits for, each with its rival. Prints a Markdown table, and writes the rows as JSON.
-/// </summary>
+/// <summary>Measures the commands that an operator waits for. Prints a Markdown table, and writes the rows as JSON.</summary>
 internal static class ScenarioRunner
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
-
-    private static readonly (string Name, Func<Bench, IAsyncEnumerable<Row>> Measure)[] All =
+    // The rounds keep a full run within 25 minutes on two cores. Neighbors that need the same cluster share it.
+    private static readonly (string Name, int Rounds, Func<Bench, int, IAsyncEnumerable<Row>> Measure)[] All =
     [
-        ("Build", NewCluster.OfThreeAsync),
-        ("Rsa", NewCluster.WithRsaAsync),
-        ("Distant", NewCluster.DistantAsync),
-        ("Members", NewCluster.OfEachSizeAsync),
-        ("Copy", NewCluster.CopyAsync),
-        ("Stop", NewCluster.StopAsync),
-        ("Running", RunningCluster.QueriesAsync),
-        ("Health", RunningCluster.HealthAsync),
-        ("Programs", RunningCluster.ProgramsAsync),
-        ("Roll", RunningCluster.RollAsync),
-        ("Drill", RunningCluster.DrillAsync),
-        ("Backup", Recovery.BackupAsync),
-        ("Recovery", Recovery.OfMediumClusterAsync),
-        ("LargeRestore", Recovery.OfLargeClusterAsync),
-        ("RealRollback", Recovery.RollbackWithRealKubeletAsync),
-        ("Several", NewCluster.SeveralAsync),
-        ("TenClusters", RunningCluster.TenDistantAsync),
-        ("Clusters", RunningCluster.ManyAsync),
-        ("OtherBuild", RunningCluster.AgainstOtherBuildAsync),
-        ("Start", Workstation.StartAsync),
-        ("Artefacts", Workstation.ArtefactsAsync),
-        ("KnownHosts", Workstation.KnownHostsAsync),
-        ("Snapshot", Workstation.SnapshotAsync),
+        ("Install", 5, NewCluster.InstallAsync),
+        ("Roll", 3, RunningCluster.RollAsync),
+        ("Health", 51, RunningCluster.HealthAsync),
+        ("Programs", 1, RunningCluster.ProgramsAsync),
+        ("DeadStatus", 1, DeadHosts.StatusAsync),
+        ("DeadBackup", 1, DeadHosts.BackupAsync),
+        ("DeadRestore", 1, DeadHosts.RestoreAsync),
+        ("Fleet", 3, RunningCluster.FleetAsync),
+        ("Backup", 5, Recovery.BackupAsync),
+        ("Restore", 3, Recovery.RestoreAsync),
+        ("Rollback", 3, Recovery.RollbackAsync),
+        ("Memory", 1, Recovery.MemoryAsync),
     ];
 
+    public static string[] Names => [.. All.Select(scenario => scenario.Name)];
+
     /// <param name="module">The module's manifest.</param>
-    /// <param name="file">The JSON file. The chart is written next to it.</param>
+    /// <param name="file">The JSON file.</param>
+    /// <param name="rounds">0 for each scenario's default.</param>
     /// <param name="names">The scenarios; empty for all.</param>
-    public static async Task RunAsync(string module, string file, string[] names)
+    /// <returns>False if a scenario failed. A missed target is a result, not a failure.</returns>
+    public static async Task<bool> RunAsync(string module, string file, int rounds, string[] names)
     {
-        if (names.Except(All.Select(s => s.Name), StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
+        if (names.Except(Names, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
         {
-            throw new ArgumentException($"Unknown scenario {unknown}. The scenarios are: {string.Join(", ", All.Select(s => s.Name))}.");
+            Console.Error.WriteLine($"Unknown scenario {unknown}. The scenarios are: {string.Join(", ", Names)}.");
+            return false;
         }
 
         using Bench bench = await Bench.OpenAsync(module);
-        string? processor = File.ReadLines("/proc/cpuinfo").FirstOrDefault(l => l.StartsWith("model name", StringComparison.Ordinal));
-        string machine = $"{Environment.ProcessorCount} cores ({processor?.Split(": ")[1]}), {RuntimeInformation.OSDescription}, "
-            + $"{RuntimeInformation.FrameworkDescription}; the kubeadm guide with {bench.GuideTool}";
+        string machine = $"{Environment.ProcessorCount} cores, {RuntimeInformation.OSDescription}";
         Console.WriteLine($"{machine}\n\n{Row.Heading}");
-        List<Row> rows = [];
+        List<ScenarioResult> results = [];
+        ScenarioResult.Write(file, results);
+        bool hasFailed = false;
         foreach (var scenario in All.Where(s => names.Length == 0 || names.Contains(s.Name, StringComparer.OrdinalIgnoreCase)))
         {
-            await foreach (Row row in scenario.Measure(bench))
+            long start = Stopwatch.GetTimestamp();
+            List<Row> rows = [];
+            try
             {
-                Console.WriteLine(row);
-                rows.Add(row);
-                await File.WriteAllTextAsync(file, JsonSerializer.Serialize(new { machine, rows }, Json) + "\n");
-                await File.WriteAllTextAsync(Path.ChangeExtension(file, "svg"), Chart.Of(rows));
+                await foreach (Row row in scenario.Measure(bench, rounds == 0 ? scenario.Rounds : rounds))
+                {
+                    Console.WriteLine(row);
+                    rows.Add(row);
+                }
             }
+            catch (InvalidOperationException error)
+            {
+                Console.Error.WriteLine($"The scenario {scenario.Name} failed: {error.Message}");
+                bench.DiscardCluster();
+                hasFailed = true;
+                continue;
+            }
+
+            int seconds = (int)Stopwatch.GetElapsedTime(start).TotalSeconds;
+            results.Add(new(scenario.Name, DateOnly.FromDateTime(DateTime.UtcNow), machine, seconds, rows));
+            ScenarioResult.Write(file, results);
         }
+
+        Console.WriteLine($"\nThe scenarios took {results.Sum(r => r.Seconds)} s. The samples are in {file}.");
+        return !hasFailed;
     }
 }

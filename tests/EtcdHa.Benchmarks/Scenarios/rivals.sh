@@ -1,7 +1,6 @@
 #!/bin/bash
-# The manual procedures that the module is compared with. Run `rivals.sh FUNCTION` in the folder of a LabCluster. A timed function prints
-# its duration in milliseconds.
-# HOSTS is a list of NAME=ADDRESS. KUBEADM is the path of kubeadm, or empty. ALGORITHM is the key algorithm, as kubeadm names it.
+# The manual procedures that the module is compared with, and the faults of the scenarios. Run `rivals.sh FUNCTION` in the folder of a
+# LabCluster. A timed function prints its duration in milliseconds. HOSTS is a list of NAME=ADDRESS.
 # shellcheck disable=SC2029,SC2153  # remote commands are expanded here on purpose; HOSTS comes from the environment
 set -eu
 read -ra hosts <<<"$HOSTS"
@@ -10,6 +9,8 @@ first=${names[0]}
 pki=etcd-staging/$first/pki
 root=$(cat "${ETCDHA_LAB_STATE-}/rootfs" 2>/dev/null || true)
 manifest=/etc/kubernetes/manifests/etcd.yaml
+endpoints=$(printf 'https://%s:2379,' "${addresses[@]}")
+endpoints=${endpoints%,}
 
 ssh() { command ssh -F ssh_config "$@"; }
 scp() { command scp -F ssh_config -qr "$@"; }
@@ -30,20 +31,21 @@ on_all() { # COMMAND [INPUT-FILE]
 }
 
 etcdctl() {
-    ${launcher-} "$root/usr/lib/etcdha-lab/etcdctl" --cacert "$pki/etcd/ca.crt" --cert "$pki/etcd/peer.crt" --key "$pki/etcd/peer.key" "$@"
+    "$root/usr/lib/etcdha-lab/etcdctl" --cacert "$pki/etcd/ca.crt" --cert "$pki/etcd/peer.crt" --key "$pki/etcd/peer.key" "$@"
 }
 
 listens() { (: <>"/dev/tcp/$1/2379") 2>/dev/null; }
 
 # etcdctl itself would wait a whole second after a refused connection.
 healthy() {
-    local address endpoints=''
+    local address
     for address in "${addresses[@]}"; do
         until listens "$address"; do sleep 0.02; done
-        endpoints+=,https://$address:2379
     done
-    until etcdctl --endpoints "${endpoints#,}" endpoint health; do :; done
+    until etcdctl --endpoints "$endpoints" endpoint health; do :; done
 }
+
+await_health() { healthy >&2; }
 
 reset() {
     on_all /usr/lib/etcdha-lab/reset >&2
@@ -58,39 +60,50 @@ fill() { # MEGABYTES
     done
 }
 
-# The baseline: the time that the hosts themselves need. All files are in place, and only the manifest remains to be moved.
-floor() {
-    for name in "${names[@]}"; do
-        ssh "$name" 'sudo systemctl stop kubelet; sudo tee /etc/kubernetes/etcd.yaml >/dev/null' <"etcd-staging/$name/etcd.yaml"
-    done
-    timed start_all
-}
-
-start_all() {
-    on_all "systemctl restart kubelet; mv /etc/kubernetes/etcd.yaml $manifest"
+restart_member() { # NAME=ADDRESS SED-EXPRESSION
+    ssh "${1%=*}" "sudo sh -ec 'sed \"$2\" $manifest >/etc/kubernetes/new; mv /etc/kubernetes/new $manifest'"
+    while listens "${1#*=}"; do sleep 0.02; done
     healthy
 }
 
-# Changes one flag on each member in turn, and waits 5 s between members, as the quorum guard does.
-roll() { timed restart_each; }
+# A new cluster has no clients, so neither the module nor the rival waits for a stable cluster between these restarts.
+disable_bootstrap() {
+    # The guide has created the certificates on the first host.
+    ssh "$first" 'sudo tar c -C /etc/kubernetes pki' | tar x -C "etcd-staging/$first"
+    timed disable_bootstrap_on_each
+}
 
-restart_each() {
+disable_bootstrap_on_each() {
+    local host
+    for host in "${hosts[@]}"; do restart_member "$host" s/initial-cluster-state=new/initial-cluster-state=existing/; done
+}
+
+roll() { timed change_flag_on_each; }
+
+change_flag_on_each() {
     local host
     for host in "${hosts[@]}"; do
-        [ "$host" = "${hosts[0]}" ] || sleep 5
-        ssh "${host%=*}" "sudo sh -ec 'sed s/snapshot-count=/\&1/ $manifest >/etc/kubernetes/new; mv /etc/kubernetes/new $manifest'"
-        while listens "${host#*=}"; do sleep 0.02; done
-        healthy
+        restart_member "$host" 's/snapshot-count=/&1/'
+        stable
     done
+}
+
+# Returns when the cluster has been healthy for 5 s, as the quorum guard does. No check starts so late that it would prolong the wait.
+stable() {
+    local since=${EPOCHREALTIME/[.,]/} left
+    while left=$((since + 5000000 - ${EPOCHREALTIME/[.,]/})) && ((left > 500000)); do
+        sleep 0.25
+        etcdctl --endpoints "$endpoints" endpoint health || { healthy; since=${EPOCHREALTIME/[.,]/}; }
+    done
+    ((left <= 0)) || sleep "${left}e-6"
 }
 
 # Writes until the file "done" exists. Prints the longest time between two acknowledged writes.
 longest_write_gap() {
-    local endpoints now last longest=0
-    endpoints=$(printf 'https://%s:2379,' "${addresses[@]}")
+    local now last longest=0
     last=${EPOCHREALTIME/[.,]/}
     while :; do
-        etcdctl --endpoints "${endpoints%,}" --command-timeout 500ms put gap "$last" >/dev/null 2>&1 || continue
+        etcdctl --endpoints "$endpoints" --command-timeout 500ms put gap "$last" >/dev/null 2>&1 || continue
         now=${EPOCHREALTIME/[.,]/}
         longest=$((now - last > longest ? now - last : longest)) last=$now
         if rm 'done' 2>/dev/null; then break; fi
@@ -98,21 +111,16 @@ longest_write_gap() {
     echo $((longest / 1000))
 }
 
-longest_write_gap_with_watches() {
-    local address watchers=()
-    for address in "${addresses[@]}"; do
-        launcher='exec' etcdctl --endpoints "https://$address:2379" watch none &>/dev/null &
-        watchers+=($!)
-    done
-    longest_write_gap
-    kill "${watchers[@]}" 2>/dev/null || :
-}
-
 remove_backups() { rm -rf backups; }
 
 backup() {
-    timed etcdctl --endpoints "https://${addresses[0]}:2379" snapshot save rival.db
+    timed save_and_verify
     rm rival.db
+}
+
+save_and_verify() {
+    etcdctl --endpoints "https://${addresses[0]}:2379" snapshot save rival.db
+    "${ETCDHA_TEST_NEWEST_ETCD%/*}/etcdutl" snapshot status rival.db
 }
 
 stop_etcd="mv $manifest /etc/kubernetes/stopped.yaml; while pgrep -x etcd >/dev/null; do sleep 0.02; done"
@@ -126,37 +134,55 @@ lose_data() {
     delete_old_data
 }
 
-# etcd refuses a change of members until its peers have been connected for 5 s.
-lose_last_member() {
-    sleep 6
-    ssh "${names[-1]}" "sudo sh -ec '$stop_etcd; rm -rf /var/lib/etcd/member'"
-    delete_old_data
+# The data is deleted too, because a restore is refused while a majority could be started again.
+stop_members() { # NAME…
+    local name
+    for name; do ssh "$name" "sudo sh -ec '$stop_etcd; rm -rf /var/lib/etcd/member'"; done
+    await_election "$@"
 }
 
-# The last member is replaced as in etcd's guide.
-replace() {
-    lose_last_member
-    timed replace_last
+cut_power() { # NAME…
+    local name
+    for name; do "$ETCDHA_LAB_COMMAND" cut "$name" >&2; done
+    await_election "$@"
 }
 
-save_and_replace() {
-    lose_last_member
-    timed save_and_replace_last
-    rm rival.db
+# An operator arrives after the survivors have elected a leader, or have noticed that they cannot.
+await_election() { # LOST-NAME…
+    local host
+    for host in "${hosts[@]}"; do
+        [[ " $* " != *" ${host%=*} "* ]] || continue
+        if (($# * 2 < ${#hosts[@]})); then
+            until etcdctl --endpoints "https://${host#*=}:2379" --command-timeout 1s endpoint health >&2; do :; done
+        else
+            until etcdctl --endpoints "https://${host#*=}:2379" endpoint status -w fields | grep -q '^"Leader" : 0$'; do sleep 0.1; done
+        fi
+    done
 }
 
-save_and_replace_last() {
-    etcdctl --endpoints "https://${addresses[0]}:2379" snapshot save rival.db
-    replace_last
+restore_power() { # NAME…
+    local name
+    remove_route "$@"
+    for name; do "$ETCDHA_LAB_COMMAND" on "$name" >&2; done
 }
 
-replace_last() {
-    local endpoint=https://${addresses[0]}:2379 name=${names[-1]} id
-    id=$(etcdctl --endpoints "$endpoint" member list | grep " $name," | cut -d, -f1)
-    until etcdctl --endpoints "$endpoint" member remove "$id"; do sleep 0.2; done
-    until etcdctl --endpoints "$endpoint" member add "$name" --peer-urls "https://${addresses[-1]}:2380"; do sleep 0.2; done
-    ssh "$name" "sudo sh -ec 'sed -i s/initial-cluster-state=new/initial-cluster-state=existing/ /etc/kubernetes/stopped.yaml; $start_etcd'"
-    healthy
+# With a fixed ARP entry, packets are sent and nobody answers, as behind a router or a firewall.
+drop_packets() { set_neighbors 'replace lladdr 02:00:00:00:00:ff nud permanent' "$@"; }
+
+# Without an ARP entry, a connection fails with "No route to host" when the kernel gives up the lookup, after about 3 s.
+remove_route() { set_neighbors 'flush nud all' "$@"; }
+
+set_neighbors() { # IP-NEIGH-COMMAND DEAD-NAME…
+    local command host name
+    read -ra command <<<"$1"
+    shift
+    for host in "${hosts[@]}"; do
+        [[ " $* " == *" ${host%=*} "* ]] || continue
+        ip neigh "${command[@]}" to "${host#*=}" dev br0
+        for name in "${names[@]}"; do
+            [[ " $* " == *" $name "* ]] || ip -n "$ETCDHA_LAB_NETNS-$name" neigh "${command[@]}" to "${host#*=}" dev eth0
+        done
+    done
 }
 
 # The rival keeps the cluster's initial-cluster-token, so that the module still recognizes the cluster in the next round.
@@ -192,28 +218,25 @@ restore_and_start() {
     healthy
 }
 
-# Copies each member's files as in the kubeadm guide, and then reads their checksums.
-copy() { timed copy_each; }
-
-copy_each() {
-    for name in "${names[@]}"; do
-        scp "etcd-staging/$name"/* "$name:"
-        ssh "$name" 'sudo chown -R root:root pki; sudo mkdir -p /etc/kubernetes; sudo mv pki /etc/kubernetes/'
-        ssh "$name" 'sha256sum kubeadmcfg.yaml; sudo find /etc/kubernetes/pki -type f -exec sha256sum {} +'
-    done
-}
-
-# Follows the kubeadm guide as root on the first host. The kubeadm configurations are prepared, and without kubeadm the manifests too.
-page() {
-    for name in "${names[@]}"; do
-        [ -z "$KUBEADM" ] || ssh "$name" 'test -e /opt/kubeadm || sudo install /dev/stdin /opt/kubeadm' <"$KUBEADM"
-    done
+# Follows the kubeadm guide as root on the first host. The kubeadm configurations are prepared.
+guide() {
+    local kubeadm
+    kubeadm=$(find_kubeadm)
+    for name in "${names[@]}"; do ssh "$name" 'test -e /opt/kubeadm || sudo install /dev/stdin /opt/kubeadm' <"$kubeadm"; done
     cp "$0" .
     tar c . | ssh "$first" 'sudo tar x -C /srv'
-    ssh "$first" "sudo env -C /srv HOSTS='$HOSTS' KUBEADM=${KUBEADM:+/opt/kubeadm} ALGORITHM=$ALGORITHM bash rivals.sh timed follow_page"
+    ssh "$first" "sudo env -C /srv HOSTS='$HOSTS' bash rivals.sh timed follow_guide"
 }
 
-follow_page() {
+# `lab fetch real` downloads the kubeadm of the lab's Kubernetes version.
+find_kubeadm() {
+    local minor
+    minor=$(sed -En 's/^kubernetesVersion: v([0-9]+\.[0-9]+).*/\1/p' "$ETCDHA_LAB_TOPOLOGY")
+    compgen -G "${ETCDHA_LAB_KUBERNETES:-$ETCDHA_LAB_HOME/conda/$minor.*/bin}/kubeadm" | grep -m1 . ||
+        { echo "kubeadm $minor was not found. Run: tests/Lab/lab fetch real" >&2; return 1; }
+}
+
+follow_guide() {
     local host name
     pki=/etc/kubernetes/pki
     for name in "${names[@]}"; do configure_kubelet "$name"; done
@@ -228,10 +251,7 @@ follow_page() {
         scp "etcd-staging/$name"/* "$name:"
         as_root "$name" <<<'chown -R root:root pki; mv pki /etc/kubernetes/'
     done
-    for name in "${names[@]}"; do
-        if [ -n "$KUBEADM" ]; then as_root "$name" <<<"$KUBEADM init phase etcd local --config=kubeadmcfg.yaml"
-        else as_root "$name" <<<"mv etcd.yaml $manifest"; fi
-    done
+    for name in "${names[@]}"; do as_root "$name" <<<'/opt/kubeadm init phase etcd local --config=kubeadmcfg.yaml'; done
     healthy
 }
 
@@ -259,12 +279,7 @@ SCRIPT
 }
 
 certificate() { # KUBEADM'S-NAME NAME=ADDRESS
-    [ -z "$KUBEADM" ] || { "$KUBEADM" init phase certs "$1" --config="etcd-staging/${2%=*}/kubeadmcfg.yaml"; return; }
-    local file=$pki/${1/#etcd-/etcd/} options=(-newkey rsa:2048)
-    [ "$ALGORITHM" = RSA-2048 ] || options=(-newkey ec -pkeyopt ec_paramgen_curve:P-256)
-    [ "$1" = etcd-ca ] || options+=(-CA "$pki/etcd/ca.crt" -CAkey "$pki/etcd/ca.key" -addext "subjectAltName=IP:${2#*=},IP:127.0.0.1")
-    mkdir -p "$pki/etcd"
-    openssl req -x509 -nodes -subj "/CN=$1" -keyout "$file.key" -out "$file.crt" "${options[@]}"
+    /opt/kubeadm init phase certs "$1" --config="etcd-staging/${2%=*}/kubeadmcfg.yaml"
 }
 
 "$@"
