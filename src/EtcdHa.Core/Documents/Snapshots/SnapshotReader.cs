@@ -9,19 +9,29 @@ internal static class SnapshotReader
     /// <summary>Verifies a snapshot and summarizes its content.</summary>
     /// <param name="snapshot">A seekable stream with the snapshot.</param>
     /// <param name="path">The absolute path of the snapshot file.</param>
-    public static EtcdSnapshot Read(Stream snapshot, string path, CancellationToken cancellationToken)
+    /// <param name="second">Another stream with the same file, from which the checksum is verified in parallel; null for none.</param>
+    public static EtcdSnapshot Read(Stream snapshot, string path, CancellationToken cancellationToken, Stream? second = null)
     {
-        (string sha256, EtcdSnapshotFinding? finding) = SnapshotChecksum.Check(snapshot, cancellationToken);
-        var read = new EtcdSnapshot { Path = path, Length = snapshot.Length, Sha256 = sha256, Findings = finding is null ? [] : [finding] };
+        Task<(string, EtcdSnapshotFinding?)> checking = second is null
+            ? Task.FromResult(SnapshotChecksum.Check(snapshot, cancellationToken))
+            : Task.Run(() => SnapshotChecksum.Check(second, cancellationToken), cancellationToken);
+        EtcdSnapshot read = ReadContent(snapshot, path, cancellationToken);
+        (string sha256, EtcdSnapshotFinding? finding) = checking.GetAwaiter().GetResult();
+        return read with { Sha256 = sha256, Findings = finding is null ? read.Findings : [finding, .. read.Findings] };
+    }
+
+    private static EtcdSnapshot ReadContent(Stream snapshot, string path, CancellationToken cancellationToken)
+    {
+        var empty = new EtcdSnapshot { Path = path, Length = snapshot.Length, Sha256 = "" };
         try
         {
-            EtcdSnapshot content = SnapshotContent.Read(snapshot, read, cancellationToken);
+            EtcdSnapshot content = SnapshotContent.Read(snapshot, empty, cancellationToken);
             var history = new KeyHistory(snapshot, DataPosition.Of(content).Revision, content.Entries ?? 0, cancellationToken);
             return content with { Keys = history.Keys, ClusterUid = history.Uid, DataHash = history.Hash(content.CompactRevision) };
         }
         catch (SnapshotDamageException e)
         {
-            return read with { Findings = [.. read.Findings, e.Finding] };
+            return empty with { Findings = [e.Finding] };
         }
     }
 }

@@ -28,7 +28,8 @@ internal static class SnapshotDownload
             {
                 // Read the file back, so that the checksum is verified against the bytes on disk.
                 using FileStream file = File.OpenRead(part);
-                saved = SnapshotReader.Read(file, path, cancellationToken);
+                using FileStream second = File.OpenRead(part);
+                saved = SnapshotReader.Read(file, path, cancellationToken, second);
                 if (saved.Findings.Any(f => f.Fault <= EtcdSnapshotFault.ChecksumMismatch))
                 {
                     throw new EtcdClusterException(
