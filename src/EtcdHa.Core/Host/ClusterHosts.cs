@@ -81,9 +81,15 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
 
     /// <summary>
     /// Saves the error of a failed inspection. The next call to <see cref="OpenAsync"/> for that host throws it instead of connecting
-    /// again, which avoids a second failed login.
+    /// again, which avoids a second failed login. An unreachable host is left to <see cref="Silent"/>, which notices its return.
     /// </summary>
-    public void Remember(EtcdMember member, EtcdHaException error) => _unreported[KeyOf(member)] = error;
+    public void Remember(EtcdMember member, EtcdHaException error)
+    {
+        if (Silent is null || !SilentHosts.IsUnreachable(error))
+        {
+            _unreported[KeyOf(member)] = error;
+        }
+    }
 
     /// <summary>Discards the saved errors, so that the next <see cref="OpenAsync"/> connects again.</summary>
     public void Forget() => _unreported.Clear();

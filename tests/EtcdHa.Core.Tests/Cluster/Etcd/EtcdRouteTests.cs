@@ -63,6 +63,7 @@ public sealed class EtcdRouteTests : IDisposable
         EtcdConnectionException error = await Assert.ThrowsAsync<EtcdConnectionException>(() => ConnectAsync(_dropping.Port));
 
         Assert.True(error.IsRefused, error.Message);
+        Assert.DoesNotContain("AllowTcpForwarding", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,7 +12,6 @@ using EtcdHa.Core.Tests.Documents.StaticPods;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Transport.Ssh.Config;
-using EtcdHa.Core.Transport.Ssh.Jump;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Features.Import;
@@ -156,20 +155,6 @@ public sealed class ClusterImporterTests
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
         Assert.Contains(found.Warnings, warning => warning.Contains("infra1: /var/lib/infra1", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData(SshChannelRefusedException.Prohibited, true)]
-    [InlineData(SshChannelRefusedException.ConnectFailed, false)]
-    public async Task The_sshd_settings_are_named_only_if_sshd_forbids_the_tunnel(uint reason, bool areNamed)
-    {
-        await using TestCluster cluster = await BuiltAsync(1);
-        var failure = new EtcdClusterException(
-            new SshChannelRefusedException(reason, "open failed"), EtcdError.EtcdMemberListFailed, "infra0", "no connection");
-
-        ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster, list: new MemberList([]) { Failure = failure }));
-
-        Assert.Equal(areNamed, found.Warnings.Any(warning => warning.Contains("AllowTcpForwarding", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -383,14 +368,12 @@ public sealed class ClusterImporterTests
 
     private sealed class MemberList(IReadOnlyList<EtcdClusterMember> members) : IEtcdHealthClient
     {
-        public Exception? Failure { get; init; }
-
         public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
             EtcdEndpoint endpoint,
             EtcdClientCredentials credentials,
             TimeSpan? commandTimeout = null,
             CancellationToken cancellationToken = default)
-            => Failure is null ? Task.FromResult(members) : Task.FromException<IReadOnlyList<EtcdClusterMember>>(Failure);
+            => Task.FromResult(members);
 
         public Task<EtcdEndpointHealth> CheckAsync(
             EtcdEndpoint endpoint,

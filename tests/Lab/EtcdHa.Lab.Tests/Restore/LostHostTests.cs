@@ -6,7 +6,8 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class LostHostTests(OwnClusters clusters)
 {
-    private const string Restore = "T | Restore-EtcdCluster -FromMember infra0 -SingleMember -LostMember infra1, infra2 -ClusterName prod";
+    private const string Restore =
+        "T | Restore-EtcdCluster -FromMember infra0 -SingleMember -LostMember infra1, infra2 -ClusterName \"$(T)\"";
 
     [LabTheory]
     [InlineData(true)]

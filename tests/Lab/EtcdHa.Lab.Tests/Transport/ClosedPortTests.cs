@@ -22,7 +22,10 @@ public sealed partial class ClosedPortTests(OwnClusters clusters)
         using var folder = OperatorFolder.Create(clusters.Reset() + "/operator");
         using IDisposable closed = dropsPackets ? Firewall.Drop(Ports) : Firewall.Refuse(Ports);
 
-        Assert.Equal([true, true, true], folder.Succeed(pipeline).As<EtcdEndpointHealth>().Select(row => row.Healthy));
+        object[] output = [.. folder.Succeed(pipeline).Output.Select(row => row.BaseObject)];
+
+        Assert.DoesNotContain(output, row => row is EtcdHostCheck { Check: EtcdHostCheckKind.Route });
+        Assert.Equal([true, true, true], output.OfType<EtcdEndpointHealth>().Select(row => row.Healthy));
         Assert.Contains(folder.HostLines, line => line.Contains("through SSH", StringComparison.Ordinal));
         Assert.Equal(3, folder.Succeed("Get-EtcdCluster ./etcd.yaml").As<EtcdClusterStatus>().Single().Healthy);
         folder.Succeed("""

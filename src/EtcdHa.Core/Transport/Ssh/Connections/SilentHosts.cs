@@ -21,6 +21,13 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
 
     public static string PortOf(ResolvedSshTarget target) => target.ToPath();
 
+    /// <summary>Checks whether a connection has failed without any sign of sshd.</summary>
+    public static bool IsUnreachable(EtcdHaException error) => error is EtcdSshException
+    {
+        Id: EtcdError.SshNoAnswer or EtcdError.SshConnectTimeout or EtcdError.SshHostUnreachable or EtcdError.SshUnreachableFromJumpHost,
+        IsLoginSlow: false,
+    };
+
     /// <summary>Waits for the whole connect timeout, unless the host is already known to be silent.</summary>
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
@@ -81,10 +88,6 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
     }
 
     public void Dispose() => Ports.Dispose();
-
-    private static bool IsUnreachable(EtcdSshException error)
-        => error is { Id: EtcdError.SshHostUnreachable or EtcdError.SshUnreachableFromJumpHost }
-            or { Id: EtcdError.SshConnectTimeout, IsLoginSlow: false };
 
     private void ThrowIfSilent(ResolvedSshTarget target)
     {
