@@ -20,6 +20,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>The connector, if it remembers silent hosts.</summary>
     public SilentHosts? Silent { get; init; }
 
+    /// <inheritdoc cref="SilentPorts.Returns"/>
+    public int Returns => Silent?.Ports.Returns ?? 0;
+
     /// <summary>Null for a read-only command.</summary>
     public IHostGuard? Guard { get; set; }
 
@@ -44,6 +47,12 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public async Task<HostSession> OpenAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ThrowIfUnusable(member);
+
+        // An attempt that has failed after its callers stopped waiting says nothing about the host now.
+        if (_sessions.GetValueOrDefault(KeyOf(member)) is { IsValueCreated: true, Value.IsFaulted: true } old)
+        {
+            _sessions.TryRemove(new(KeyOf(member), old));
+        }
 
         // The function is async, so that an invalid target fails the task. Lazy would throw it again at every access, also in DisposeAsync.
         Lazy<Task<HostSession>> opening = _sessions.GetOrAdd(
@@ -177,12 +186,16 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Closes a broken connection. The next <see cref="OpenAsync"/> reconnects.</summary>
+    /// <summary>Closes a connection. The next <see cref="OpenAsync"/> reconnects. Does not wait for a login that is in progress.</summary>
     public async Task CloseAsync(EtcdMember member)
     {
         if (_sessions.TryRemove(KeyOf(member), out Lazy<Task<HostSession>>? opening))
         {
-            await CloseAsync(opening.Value);
+            Task closing = CloseAsync(opening.Value);
+            if (opening.Value.IsCompleted)
+            {
+                await closing;
+            }
         }
     }
 

@@ -76,7 +76,7 @@ internal sealed class Advice(ClusterFacts facts)
 
     private Proposal WithTimeoutHint(Proposal proposal)
         => proposal.Condition.HasFlag(EtcdActionCondition.HostCanReturn) && proposal.Members.Any(facts.TimedOutHosts.Contains)
-            ? proposal.Noting("If the network is only slow, increase -Timeout.")
+            ? proposal.Noting($"If the network is only slow, {Proposals.LongerTimeout}.")
             : proposal;
 
     // While the cluster lacks data, any member may have the last copy of that data.

@@ -209,7 +209,8 @@ internal static class MemberFindings
         string task = health?.MemberId is null
             ? $"etcd is running on {member} but does not respond. Check its client port, its certificates and the load on the host."
             : $"Check that {member} can reach the other members on the peer port. A member that has just started needs time to catch up.";
-        return Proposals.Manual(health is { HasTimedOut: true } ? $"{task} If it is only slow, increase -Timeout." : task, member);
+        return Proposals.Manual(
+            health is { HasTimedOut: true } ? $"{task} If it is only slow, {Proposals.LongerTimeout}." : task, member);
     }
 
     // etcd adds no member while another voter is down. If several voters are lost, all except one must be removed first.

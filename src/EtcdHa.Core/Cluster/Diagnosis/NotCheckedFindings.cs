@@ -40,11 +40,11 @@ internal static class NotCheckedFindings
 
         string task = facts switch
         {
-            _ when facts.SlowHosts.Contains(member) => $"Check the load on {member}, and increase -Timeout and the SSH connect timeout",
-            _ when facts.TimedOutHosts.Contains(member) => $"Check that the SSH port of {member} is reachable, increase -Timeout",
+            _ when facts.SlowHosts.Contains(member) => $"Check the load on {member}, or {Proposals.LongerTimeout}",
+            _ when facts.TimedOutHosts.Contains(member) => $"Make the SSH port of {member} reachable, or {Proposals.LongerTimeout}",
             _ => $"Fix the SSH login to {member}",
         };
-        return [Proposals.Manual($"{task}, or use -SkipHostCheck to check only etcd.", member)];
+        return [Proposals.Manual($"{task}. Get-EtcdCluster -SkipHostCheck checks only etcd.", member)];
     }
 
     private static IEnumerable<EtcdFinding> Failed(Advice advice)

@@ -220,7 +220,7 @@ internal static class QuorumFindings
                     + "and read etcd's log with Get-EtcdLog. A member that was removed from the cluster does not count toward the quorum."
                 : $"The data of {Proposals.Names(members)} is enough for a quorum. Run Get-EtcdMember to see why these members are "
                     + "unhealthy, and check that their hosts can reach each other on the peer port."
-                    + (facts.Health.Any(row => row.IsSlow) ? " If they are only slow, increase -Timeout." : ""),
+                    + (facts.Health.Any(row => row.IsSlow) ? $" If they are only slow, {Proposals.LongerTimeout}." : ""),
             members);
     }
 

@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <param name="host">The SSH host of the tunnel; null for no tunnel.</param>
 internal sealed class EtcdPath(EtcdRoute route, Uri url, ResolvedSshTarget? host, RouteOrder order) : IAsyncDisposable
 {
-    // How long a direct connection has before the tunnel is tried too. With an MTU problem, TCP connects and the handshake hangs.
+    // How long the first attempt has before the second one starts. With an MTU problem, TCP connects and the handshake hangs.
     private static readonly TimeSpan ConnectHeadStart = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan HandshakeHeadStart = TimeSpan.FromSeconds(2);
 
@@ -71,17 +71,47 @@ internal sealed class EtcdPath(EtcdRoute route, Uri url, ResolvedSshTarget? host
     {
         await using var direct = new Attempt<T>(url, open, DialDirectAsync, cancellationToken);
         await using var tunnel = new Attempt<T>(url, open, DialTunnelAsync, cancellationToken);
-        if (order != RouteOrder.DirectFirst)
+        if (order == RouteOrder.DirectFirst)
         {
-            await tunnel.RunAsync();
-            if (order == RouteOrder.SshFirst && !tunnel.HasReachedPort && !cancellationToken.IsCancellationRequested)
-            {
-                await direct.RunAsync();
-            }
-
-            return await ResultAsync(direct, tunnel, prefersTunnel: !direct.IsConnected && !(tunnel.IsForbidden && direct.HasStarted));
+            return await DirectFirstAsync(direct, tunnel, open, cancellationToken);
         }
 
+        await tunnel.RunAsync(order == RouteOrder.SshFirst ? HandshakeHeadStart : Timeout.InfiniteTimeSpan);
+        if (order == RouteOrder.SshFirst && !tunnel.HasReachedPort && !cancellationToken.IsCancellationRequested)
+        {
+            await Task.WhenAny(direct.RunAsync(), tunnel.RunAsync());
+            if (!direct.HasAnswer)
+            {
+                await tunnel.RunAsync();
+            }
+
+            await direct.RunAsync(tunnel.HasReachedPort ? TimeSpan.Zero : Timeout.InfiniteTimeSpan);
+        }
+
+        bool hasDirectError = direct.IsConnected || (tunnel.IsForbidden && direct.HasStarted);
+        bool isDirectBetter = direct.HasAnswer || (hasDirectError && !tunnel.HasReachedPort);
+        return await ResultAsync(direct, tunnel, prefersTunnel: !isDirectBetter);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _closing.CancelAsync();
+        if (_login is not null)
+        {
+            await ((Task)_login).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (IsLoggedIn)
+        {
+            await (await _login!).DisposeAsync();
+        }
+
+        _closing.Dispose();
+    }
+
+    private async Task<T> DirectFirstAsync<T>(
+        Attempt<T> direct, Attempt<T> tunnel, Func<EtcdEndpoint, CancellationToken, Task<T>> open, CancellationToken cancellationToken)
+    {
         await direct.RunAsync(host is null ? Timeout.InfiniteTimeSpan : ConnectHeadStart);
         if (direct.IsConnected)
         {
@@ -116,22 +146,6 @@ internal sealed class EtcdPath(EtcdRoute route, Uri url, ResolvedSshTarget? host
         }
 
         return await ResultAsync(last, tunnel, prefersTunnel: !last.HasAnswer);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _closing.CancelAsync();
-        if (_login is not null)
-        {
-            await ((Task)_login).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        if (IsLoggedIn)
-        {
-            await (await _login!).DisposeAsync();
-        }
-
-        _closing.Dispose();
     }
 
     private async Task<T> ResultAsync<T>(Attempt<T> direct, Attempt<T> tunnel, bool prefersTunnel)

@@ -180,8 +180,6 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         if (!state.IsLive)
         {
-            OldHosts old = await Inspector.OldHostsNowAsync(state, cancellationToken);
-            old.RequireGone(request.Original ?? context.Topology, context.StagingPath);
             await RequireStoppableAsync(state, cancellationToken);
             await StopAsync(state, state.ToStop, cancellationToken);
         }
@@ -391,6 +389,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
         await context.Hosts.ProbeSilentAsync(cancellationToken);
+        OldHosts old = await Inspector.OldHostsNowAsync(state, cancellationToken);
+        old.RequireGone(request.Original ?? context.Topology, context.StagingPath);
         RestoreState now = state with { Hosts = await Inspector.ObserveHostsAsync(cancellationToken) };
         if (request.RollsBack)
         {

@@ -24,7 +24,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     private OpenSnapshot? _snapshot;
     private RestoreSource? _source;
     private (OldHosts Hosts, long At)? _oldHosts;
-    private (Task<OldHosts> Hosts, long At)? _lastCheck;
+    private (Task<OldHosts> Hosts, long At, int Returns)? _lastCheck;
     private bool _isResumed;
     private IReadOnlyList<string>? _keyCounts;
 
@@ -102,17 +102,21 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     /// <summary>Probes the old hosts again while the data is built, because a dead one costs a timeout.</summary>
     public void BeginOldHostCheck(RestoreState state) => _lastCheck = (
         new OldHostSearch(context, request, state, _isResumed).InspectAgainAsync(state.OldHosts, _ => true, _closing.Token),
-        context.Clock.GetTimestamp());
+        context.Clock.GetTimestamp(),
+        context.Hosts.Returns);
 
-    /// <summary>Returns what is at the old hosts just before the point of no return.</summary>
+    /// <summary>Returns what is at the old hosts now; nothing before <see cref="BeginOldHostCheck"/>.</summary>
     public async Task<OldHosts> OldHostsNowAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        if (_lastCheck is not { } last || context.Clock.GetElapsedTime(last.At) > OldHostsMaxAge)
+        if (_lastCheck is not { } last)
         {
-            BeginOldHostCheck(state);
+            return OldHosts.None;
         }
 
-        return await _lastCheck!.Value.Hosts.WaitAsync(cancellationToken);
+        OldHosts found = await last.Hosts.WaitAsync(cancellationToken);
+        bool isOutdated = context.Clock.GetElapsedTime(last.At) > OldHostsMaxAge || context.Hosts.Returns != last.Returns;
+        return await new OldHostSearch(context, request, state, _isResumed)
+            .InspectAgainAsync(found, host => isOutdated || host.HasAnswered, cancellationToken);
     }
 
     public void Dispose()

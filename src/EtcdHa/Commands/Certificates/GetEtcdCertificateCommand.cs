@@ -109,7 +109,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
                 limit.CancelAfter(ResponseTimeout);
                 try
                 {
-                    await place.ObserveAsync(new CertificateInspector(cluster.Connector, review, output.Log, limit.Token));
+                    await place.ObserveAsync(new CertificateInspector(cluster.OptionalConnector, review, output.Log, limit.Token));
                 }
                 catch (OperationCanceledException e) when (!token.IsCancellationRequested)
                 {

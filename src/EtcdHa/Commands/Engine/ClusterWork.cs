@@ -49,7 +49,10 @@ internal sealed class ClusterWork(
     public IPipeline Pipeline => pipeline;
     public ISshConnector Connector => _silent;
 
-    public EtcdRoute Route => field ??= new(_silent.ForOptionalHosts(), targets) { Silent = _silent.Ports, FellBack = NoteRoute };
+    /// <inheritdoc cref="SilentHosts.ForOptionalHosts"/>
+    public ISshConnector OptionalConnector => _silent.ForOptionalHosts();
+
+    public EtcdRoute Route => field ??= new(OptionalConnector, targets) { Silent = _silent.Ports, FellBack = NoteRoute };
 
     /// <summary>Whether the cluster passed the cmdlet's test. A cmdlet with -Quiet sets this property.</summary>
     public bool HasPassed { get; set; } = true;

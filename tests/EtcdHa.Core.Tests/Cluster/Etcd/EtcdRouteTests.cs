@@ -78,6 +78,15 @@ public sealed class EtcdRouteTests : IDisposable
         Assert.Equal(("ubuntu@host", null, 0), (tunneled, await ConnectAsync(_dropping.Port, behind), _notes));
     }
 
+    [Fact]
+    public async Task Behind_a_silent_jump_host_an_open_port_is_reached_directly()
+    {
+        _sshd.IsSilent = true;
+        _dropping.Open();
+
+        Assert.Null(await ConnectAsync(_dropping.Port, Topology with { Ssh = new() { JumpHost = [new("bastion")] } }));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -119,12 +128,15 @@ public sealed class EtcdRouteTests : IDisposable
 
         public Exception? LoginError { get; set; }
 
+        public bool IsSilent { get; set; }
+
         public int Logins { get; private set; }
 
-        public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
+        public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
         {
             Logins++;
-            return LoginError is null ? Task.FromResult<ISshTransport>(this) : throw LoginError;
+            await Task.Delay(IsSilent ? Timeout.Infinite : 0, cancellationToken);
+            return LoginError is null ? this : throw LoginError;
         }
 
         public Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken)

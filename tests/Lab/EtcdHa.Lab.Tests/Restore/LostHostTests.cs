@@ -1,4 +1,5 @@
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -27,7 +28,10 @@ public sealed class LostHostTests(OwnClusters clusters)
             folder.Session.Set("return", new Action(Return));
             folder.Session.ConfirmAfter(Return);
 
-            Assert.Equal("ClusterHasQuorum", folder.ErrorOf(script));
+            ScriptResult result = folder.Run(script);
+
+            Assert.Null(outage);
+            Assert.Contains("ClusterHasQuorum", result.ErrorIds);
             Assert.Equal("member", hosts[0].Root("ls /var/lib/etcd | grep ^member"));
         }
         finally

@@ -79,7 +79,7 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
             return await connecting;
         }
 
-        var error = new EtcdSshException(EtcdError.SshNoAnswer, target.ToString(), Math.Round(time.TotalSeconds, 1))
+        var error = new EtcdSshException(EtcdError.SshNoAnswer, NameOfSilent(target), Math.Round(time.TotalSeconds, 1))
         {
             Subject = target.ToString(),
         };
@@ -88,6 +88,12 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
     }
 
     public void Dispose() => Ports.Dispose();
+
+    private string NameOfSilent(ResolvedSshTarget target)
+    {
+        ResolvedSshTarget? hop = target.JumpHosts.Count > 0 ? SshJumps.LastHopOf(target) : null;
+        return hop is not null && SilenceOf(hop) > TimeSpan.Zero ? $"Jump host {hop.ToPath()}" : target.ToString();
+    }
 
     private void ThrowIfSilent(ResolvedSshTarget target)
     {

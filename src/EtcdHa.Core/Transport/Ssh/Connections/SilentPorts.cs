@@ -17,9 +17,13 @@ internal sealed class SilentPorts : IDisposable
 
     // Never disposed of, because the probes may still read its token. It has no timer or wait handle to leak.
     private readonly CancellationTokenSource _closing = new();
+    private int _returns;
 
     /// <summary>Returns true if the port has answered.</summary>
     public delegate Task<bool> Probe(CancellationToken cancellationToken);
+
+    /// <summary>How often a silent port has answered again.</summary>
+    public int Returns => Volatile.Read(ref _returns);
 
     /// <summary>Returns null unless the port is silent.</summary>
     public Exception? ErrorOf(string port) => _silent.GetValueOrDefault(port)?.Error;
@@ -96,6 +100,7 @@ internal sealed class SilentPorts : IDisposable
         if (_silent.TryRemove(new(entry.Port, entry)))
         {
             _returned[entry.Port] = true;
+            Interlocked.Increment(ref _returns);
         }
 
         return true;
