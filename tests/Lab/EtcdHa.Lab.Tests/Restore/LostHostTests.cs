@@ -24,7 +24,7 @@ public sealed class LostHostTests(OwnClusters clusters)
         {
             string script = returnAtPrompt
                 ? $"{Restore} -Confirm"
-                : $"{Restore} 6>&1 | ForEach-Object {{ if (\"$_\" -match 'Stop all members') {{ $return.Invoke() }} }}";
+                : $"{Restore} 6>&1 | ForEach-Object {{ if (\"$_\" -match 'stop-survivor') {{ $return.Invoke() }} }}";
             folder.Session.Set("return", new Action(Return));
             folder.Session.ConfirmAfter(Return);
 
