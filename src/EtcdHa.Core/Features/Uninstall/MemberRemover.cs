@@ -118,7 +118,7 @@ internal static class MemberRemover
             aside "$pki/$file" "$pki.$stamp/$file"
         done
         rmdir -- "$pki/etcd" "$pki" 2>/dev/null || :
-        as_user sh -c {{PosixShell.Quote("set -eu\n" + MoveAsideScript.Aside + "aside \"$@\"\n")}} sh \
+        as_user sh -c {{PosixShell.Quote($"set -eu\n{PosixShell.Sync}\n" + MoveAsideScript.Aside + "aside \"$@\"\n")}} sh \
             "$home/kubeadmcfg.yaml" "$home/kubeadmcfg.yaml.$stamp"
         data_aside "$data" {{PosixShell.Quote(paths.Log)}}
         [ ! -f "$data/restore/mark" ] || aside "$data/restore" "$data/restore.$stamp"

@@ -57,6 +57,7 @@ internal static class BackupScript
         {{SettingsPrefix}}{{JsonSerializer.Serialize(schedule)}}
         set -eu
         umask 077
+        {{PosixShell.Sync}}
         endpoint={{PosixShell.Quote(member.ListenClientUrl(topology))}}
         data={{PosixShell.Quote(topology.DataDirectory)}}
         keep={{schedule.KeepLast}}

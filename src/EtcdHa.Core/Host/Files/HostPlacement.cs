@@ -38,7 +38,8 @@ internal static class HostPlacement
         return (Functions + string.Join('\n', lines) + "\n", [.. files.Concat(own).Select(f => f.Step.Content)]);
     }
 
-    private static string OwnScript(StagedChange[] file, string id) => "set -eu; umask 077; input() { cat; }\n" + Functions
+    private static string OwnScript(StagedChange[] file, string id)
+        => "set -eu; umask 077; input() { cat; }\n" + PosixShell.Sync + "\n" + Functions
         + string.Join('\n', [.. MakeStages(file, id), .. StageAll(file), .. PutAll(file)]) + "\n";
 
     private static StagedChange[] Stages(StepChange[] pending, HostState state)

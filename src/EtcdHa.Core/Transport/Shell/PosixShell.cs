@@ -11,6 +11,12 @@ internal static class PosixShell
     /// </summary>
     public const string Uptime = "uptime() { read -r up rest < /proc/uptime; up=${up%.*}; }\n";
 
+    /// <summary>
+    /// Adds <c>-f</c> to each <c>sync FILE</c> if all coreutils are one program, as in uutils. That sync ignores its files, waits for every
+    /// file system of the host, and reports no write error. <c>-d</c> is not enough, because it may skip owners, modes and renames.
+    /// </summary>
+    public const string Sync = """if [ /usr/bin/sync -ef /usr/bin/yes ]; then sync() { command sync -f "$@"; }; fi""";
+
     /// <summary>Quotes a value so that a POSIX shell reads it as exactly one word with exactly these characters.</summary>
     /// <returns>The value itself if every character is safe; otherwise the value in single quotes, with each single quote written as
     /// <c>'\''</c> (POSIX.1-2017, Shell Command Language, 2.2.2).</returns>

@@ -192,6 +192,7 @@ internal static class RemoteShellProtocol
             IFS= read -r input_line <&3 || { echo 'the connection broke before all input came' >&2; return 74; }
             printf %s "$input_line" | base64 -d
         }
+        {{PosixShell.Sync}}
         script=
         [ {{length}} -lt 8192 ] || script=$(dd bs={{length}} count=1 <&3 2>/dev/null)
         read -r rest <&3 && script=$script$rest && [ "${#script}" = {{length}} ] || exit 74

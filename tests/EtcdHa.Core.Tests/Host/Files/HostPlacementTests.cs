@@ -268,6 +268,23 @@ public sealed class HostPlacementTests
         Assert.Equal(4, synced.Length);
     }
 
+    [Theory]
+    [InlineData("/usr/bin/dash")]
+    [InlineData("/usr/bin/bash")]
+    public async Task If_all_coreutils_are_one_program_every_sync_is_limited_to_the_file_system_of_its_files(string shell)
+    {
+        await using TestHost host = await TestHost.CreateAsync(shell);
+        host.Around("mount --bind /usr/bin/sync /usr/bin/yes");
+        host.Install("sync", "echo \"$@\" >> /etc/synced");
+
+        await host.ApplyAsync(Pki, Key);
+
+        string[] synced = File.ReadAllLines(host["/etc/synced"]);
+        Assert.Contains("-f -- /etc/kubernetes/pki", synced);
+        Assert.Contains("-f -- /var/lib/etcdha", synced);
+        Assert.All(synced, call => Assert.StartsWith("-f ", call, StringComparison.Ordinal));
+    }
+
     private static FileStep Step(string path, string content, int mode)
         => new(path, Encoding.UTF8.GetBytes(content), HostStep.RootOwner, mode, "/etc/kubernetes/pki");
 
