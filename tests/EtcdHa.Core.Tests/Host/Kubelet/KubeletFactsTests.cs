@@ -210,6 +210,20 @@ public sealed class KubeletFactsTests : IDisposable
             [(EtcdContainerRuntime.CriDockerd, "cgroupfs"), (EtcdContainerRuntime.Docker, (string?)"cgroupfs")], await DriversAsync(host));
     }
 
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, "cgroupfs")]
+    public async Task Docker_beside_containerd_is_queried_only_if_it_already_runs(bool isRunning, string? driver)
+    {
+        await using TestHost host = await HostAsync("/usr/bin/dash", "containerd/containerd.sock", "docker.sock");
+        string systemctl = File.ReadAllText(Path.Combine(host.Shell.Bin, "systemctl"));
+        host.Install("systemctl", $"[ \"$*\" != 'is-active -q docker.service' ] || exit {(isRunning ? 0 : 3)}\n{systemctl}");
+        host.Install("docker", "touch /etc/docker-was-queried; echo cgroupfs");
+
+        Assert.Contains((EtcdContainerRuntime.Docker, driver), await DriversAsync(host));
+        Assert.Equal(isRunning, File.Exists(host["/etc/docker-was-queried"]));
+    }
+
     [Fact]
     public async Task All_runtimes_are_detected_without_changing_the_host()
     {
