@@ -7,20 +7,23 @@ namespace EtcdHa.Core.Cluster.Checks;
 
 /// <summary>
 /// Times up to 100 synced writes of 2300 bytes on the data directory's disk, like the fio test in the etcd documentation, which recommends
-/// a 99th percentile below 10 ms. One slow write may be an outlier, so an error requires that at least 10% of the writes exceed the
-/// heartbeat interval.
+/// a 99th percentile below 10 ms. One slow write may be an outlier, so an error requires that at least 10% of the writes, and at least
+/// five, exceed the heartbeat interval.
 /// </summary>
 internal static class DiskLatencyCheck
 {
     /// <summary>If the script takes longer, the disk is not responding.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
+    private const int FewestSlowWrites = 5;
+
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// The script runs for about 1.5 seconds. It preallocates its file, as etcd does for its write-ahead log, and reads each duration from
-    /// dd's output, so that starting dd is not counted. On BusyBox it uses fsync instead of fdatasync.
+    /// The script runs for about 1.5 seconds, or for up to 10 seconds until it has timed 20 writes. It preallocates its file, as etcd does
+    /// for its write-ahead log, and reads each duration from dd's output, so that starting dd is not counted. On BusyBox it uses fsync
+    /// instead of fdatasync.
     /// </summary>
     /// <param name="isVerdictEnough">If true, a quicker test runs first: the disk passes without a measurement if every batch of ten writes
     /// takes less than the 10 ms allowed for one write.</param>
@@ -41,8 +44,8 @@ internal static class DiskLatencyCheck
         if {{(isVerdictEnough ? "is_fast" : "false")}}; then echo 'latency-low|'; exit 0; fi
         hundredths() { read -r up rest < /proc/uptime; up=1${up%.*}${up#*.}; }
         hundredths
-        end=$((up + 150)) count=0
-        while [ "$count" -lt 100 ] && [ "$up" -lt "$end" ]; do
+        start=$up count=0
+        while [ "$count" -lt 100 ] && [ "$((up - start))" -lt "$((count < 20 ? 1000 : 150))" ]; do
             dd if=/dev/zero of="$probe/log" bs=2300 count=1 seek="$count" conv=notrunc,$sync 2>&1 || break
             count=$((count + 1))
             hundredths
@@ -63,7 +66,8 @@ internal static class DiskLatencyCheck
         double ninety = Within(0.9);
         string finding = FormattableString.Invariant(
             $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, and 90 % within {ninety:0.0} ms");
-        CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, finding, Remedy(percentile))
+        int slowWrites = times.Count(time => time > Heartbeat.TotalMilliseconds);
+        CheckResult result = ninety > Heartbeat.TotalMilliseconds && slowWrites >= FewestSlowWrites ? Error(Kind, finding, Remedy(percentile))
             : percentile > Slow.TotalMilliseconds ? Warn(Kind, finding, Remedy(percentile))
             : Pass(Kind, finding);
         return result with { Value = TimeSpan.FromMilliseconds(percentile) };

@@ -83,10 +83,18 @@ public sealed class DiskCheckTests
         ApproveFinding(EtcdCheckSeverity.Warning, Line(Latency(98, 0.001, 0.0101, 0.9)));
         Assert.Equal(EtcdCheckSeverity.Warning, Latency(58, 0.001, 0.9).Severity);
         Assert.Equal(EtcdCheckSeverity.Warning, Latency(8, 0.1, 0.1, 0.9).Severity);
-        Assert.Equal(EtcdCheckSeverity.Error, Latency(8, 0.1, 0.1001, 0.9).Severity);
+        Assert.Equal(EtcdCheckSeverity.Error, Latency(35, 0.1, 0.1001, 0.2, 0.3, 0.4, 0.9).Severity);
         Assert.Equal(TimeSpan.FromMilliseconds(250), Latency(6, 0.25).Value);
         Assert.Contains("heartbeat-interval=800, election-timeout=8000", Latency(6, 0.25).Remedy, StringComparison.Ordinal);
         Assert.Contains("heartbeat-interval=200, election-timeout=2000", Latency(6, 0.05).Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Fewer_than_five_slow_writes_are_only_a_warning_however_few_writes_were_timed()
+    {
+        Assert.Equal(EtcdCheckSeverity.Warning, Latency(4, 0.001, 0.3).Severity);
+        Assert.Equal(EtcdCheckSeverity.Warning, Latency(4, 0.3).Severity);
+        Assert.Equal(EtcdCheckSeverity.Error, Latency(5, 0.3).Severity);
     }
 
     [Fact]

@@ -25,4 +25,19 @@ public sealed class DiskLatencyShortcutTests : PreflightTest
 
         Assert.Equal(expected, Of(rows, EtcdHostCheckKind.DiskLatency).Single().Severity);
     }
+
+    [Fact]
+    public async Task A_disk_with_only_a_few_writes_in_the_usual_time_is_measured_longer()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Install("dd", """
+            case $* in *seek=0*notrunc*) sleep 1.6 ;; *notrunc*) ;; *) exec /usr/bin/dd "$@" ;; esac
+            echo "2300 bytes copied, 0.3 s, 1 MB/s" >&2
+            """);
+        EtcdTopology topology = NewCluster();
+
+        IReadOnlyList<EtcdHostCheck> rows = await RunAsync(topology, new(), null, Host(topology, 0, host));
+
+        Assert.Equal(EtcdCheckSeverity.Error, Of(rows, EtcdHostCheckKind.DiskLatency).Single().Severity);
+    }
 }
