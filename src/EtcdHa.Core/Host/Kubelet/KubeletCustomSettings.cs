@@ -9,10 +9,15 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// </summary>
 internal static class KubeletCustomSettings
 {
+    private const string ExtraArgs = "KUBELET_EXTRA_ARGS";
+
+    // kubeadm's drop-in reads one of these files, depending on the package.
+    private static readonly string[] EnvironmentFiles = ["/etc/default/kubelet", "/etc/sysconfig/kubelet"];
+
     /// <summary>The files that <see cref="Keep"/> needs.</summary>
     public static FileRead[] Files(KubeletOptions options) =>
     [
-        .. new[] { options.DropInPath, options.ConfigPath, KubeletOptions.GuideConfigPath }.Distinct()
+        .. new[] { options.DropInPath, options.ConfigPath, KubeletOptions.GuideConfigPath }.Union(EnvironmentFiles)
             .Select(path => new FileRead(FileReadKind.Text, path)),
     ];
 
@@ -24,7 +29,20 @@ internal static class KubeletCustomSettings
     {
         Dictionary<string, string> texts =
             Files(options).ToDictionary(file => file.Path, file => TerminalText.Sanitize(answer.Files[file] ?? ""));
+        if (changes.Any(EndsExtraArgs))
+        {
+            foreach (string path in EnvironmentFiles.Where(path => texts[path].Contains(ExtraArgs, StringComparison.Ordinal)))
+            {
+                IEnumerable<string> flags = KubeletFiles.DroppedSettings(texts[path], options, settings)
+                    .Where(name => name.StartsWith("--", StringComparison.Ordinal));
+                Warn(path, flags, $"the new systemd drop-in does not pass {ExtraArgs}");
+            }
+        }
+
         return [.. changes.Select(Kept)];
+
+        bool EndsExtraArgs(StepChange change) => change.Path == options.DropInPath
+            && (change.Change == EtcdChange.Created || texts[change.Path].Contains(ExtraArgs, StringComparison.Ordinal));
 
         StepChange Kept(StepChange change)
         {
@@ -51,8 +69,11 @@ internal static class KubeletCustomSettings
         }
 
         bool WarnIfDropped(string path, string text, string where)
+            => Warn(path, KubeletFiles.DroppedSettings(text, options, settings), where);
+
+        bool Warn(string path, IEnumerable<string> names, string where)
         {
-            string lost = string.Join(", ", KubeletFiles.DroppedSettings(text, options, settings));
+            string lost = string.Join(", ", names);
             if (lost.Length > 0)
             {
                 warnings.Add($"The file {path} sets {lost}. The kubelet will no longer use these settings; {where}. "

@@ -392,6 +392,33 @@ public sealed class KubeletInstallerTests
         Assert.Empty(host.SystemctlCalls);
     }
 
+    [Theory]
+    [InlineData("/etc/default/kubelet", "KUBELET_EXTRA_ARGS=--resolv-conf=/s3cret --v=2", true)]
+    [InlineData("/etc/sysconfig/kubelet", "KUBELET_EXTRA_ARGS=\"--resolv-conf=/s3cret --v=2\"", true)]
+    [InlineData("/etc/sysconfig/kubelet", "KUBELET_EXTRA_ARGS=", false)]
+    [InlineData("/etc/default/kubelet", "# KUBELET_EXTRA_ARGS=--resolv-conf=/s3cret", false)]
+    public async Task Only_the_first_installation_warns_that_the_flags_in_KUBELET_EXTRA_ARGS_no_longer_apply(
+        string path, string line, bool hasFlags)
+    {
+        await using TestHost host = await WithKubeletAsync();
+        using HostProcess kubelet = Kubelet(host, Argument);
+        host.Unit(active: "activating", sub: "auto-restart", onRestart: Becomes("active", "running", kubelet.Id));
+        host.Write(path, line + "\n");
+
+        string[] first = await WarningsAsync();
+        await InstallAsync(host);
+
+        Assert.Equal(hasFlags ? [$"The file {path} sets --resolv-conf, --v"] : [], first.Select(warning => warning.Split(". ")[0]));
+        Assert.Empty(await WarningsAsync());
+
+        async Task<string[]> WarningsAsync()
+        {
+            KubeletDecision decision = await host.Session.QueryAsync(
+                KubeletInstaller.Query(TestHost.FirstMember(Samples.Guide()), new KubeletOptions()), TestContext.Current.CancellationToken);
+            return [.. decision.Settings.Warnings.Where(warning => warning.Contains("KUBELET_EXTRA_ARGS", StringComparison.Ordinal))];
+        }
+    }
+
     internal static async Task<TestHost> WithKubeletAsync(
         string shell = "/usr/bin/dash", string version = "v1.36.3", List<Socket>? sockets = null, string program = "/usr/bin/kubelet")
     {
