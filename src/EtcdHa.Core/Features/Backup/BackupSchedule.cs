@@ -56,8 +56,8 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Installs the timers and records the schedule. Then runs the backup service on each host that changed or whose copy has failed, so
-    /// that the operator sees a failure at once.
+    /// Installs the timers and records the schedule. Then runs the backup service on each host that changed or has a problem, so that the
+    /// operator sees the result at once.
     /// </summary>
     /// <returns>The topology with the schedule.</returns>
     public async Task<EtcdTopology> RegisterAsync(
@@ -75,10 +75,13 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         EtcdTopology recorded = Record(context.Topology, schedule);
         IEnumerable<EtcdMember> failed = [];
-        if (schedule.Copy is not null)
+        if (changed.Count < members.Count)
         {
             EtcdBackupSchedule status = await ObserveAsync(recorded, context.Hosts, context.Clock, cancellationToken);
-            failed = status.Hosts.Where(h => h.CopyError is not null && members.Any(m => m.Name == h.Member.Name)).Select(h => h.Member);
+            bool isStale = status.State == EtcdBackupScheduleState.Stale;
+            failed = status.Hosts.Where(h => isStale || h.State == EtcdBackupScheduleState.Failing || h.CopyError is not null)
+                .Select(h => h.Member)
+                .IntersectBy(members.Select(m => m.Name), m => m.Name);
         }
 
         await RunNowAsync([.. changed.UnionBy(failed, m => m.Name)], schedule, context.Events, cancellationToken);

@@ -23,7 +23,7 @@ internal sealed class BackupScheduleProcedure(
                 Pending = [.. Change.On(members, $"delete {files}"), .. Change.OnWorkstation("update the topology")],
                 Apply = token => ReportAsync(backups.UnregisterAsync(members, token), token),
             }
-            : new("install-timers", "Install the backup timers, and take a backup on each host whose timer is new or changed")
+            : new("install-timers", "Install the backup timers, and take a backup on each host whose timer is new, changed or failing")
             {
                 Preconditions = [token => backups.CheckCopyAsync(members, schedule.Copy, token)],
                 Pending = [.. Change.OnWorkstation("update the topology"), .. Change.On(members, $"create or update {files}")],

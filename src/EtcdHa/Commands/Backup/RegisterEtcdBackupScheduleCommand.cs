@@ -22,8 +22,8 @@ namespace EtcdHa.Commands;
 /// cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays
 /// on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy
 /// immediately, run this cmdlet again.</para>
-/// <para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at
-/// once.</para>
+/// <para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once.
+/// The cmdlet also starts a backup if the last attempt has failed, or if no recent backup exists.</para>
 /// <para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the
 /// backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies
 /// the saved schedule.</para>

@@ -108,6 +108,24 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
+    public void Registering_the_same_schedule_again_takes_a_backup_after_a_failure_and_if_no_backup_exists()
+    {
+        Schedule("Register");
+        LabHost leader = Leader;
+        using (leader.Inject($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
+        {
+            Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
+        }
+
+        Assert.Equal(EtcdBackupScheduleState.Failing, Schedule("Get").State);
+        Assert.Equal(EtcdBackupScheduleState.Ok, Schedule("Register").State);
+
+        Parallel.ForEach(Hosts, host => host.Root($"rm -f {Folder}/*"));
+        Assert.Equal(EtcdBackupScheduleState.Stale, Schedule("Get").State);
+        Assert.Equal(EtcdBackupScheduleState.Ok, Schedule("Register").State);
+    }
+
+    [LabFact]
     [Integration]
     public void The_timer_gives_no_rights_to_the_container_or_to_the_owner_of_the_data()
     {
