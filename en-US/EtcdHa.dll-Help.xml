@@ -8963,7 +8963,7 @@
       <maml:para>The cmdlet reads the host keys without logging in, and never writes to known_hosts. It returns one object for each key (Ed25519, ECDSA and RSA). The object has the key's SHA-256 fingerprint and the key's status in known_hosts: Known, Unknown, Changed or Revoked. An SSH host certificate can also have the status Invalid.</maml:para>
       <maml:para>If a host has an SSH host certificate, the cmdlet returns an additional object for the certificate. The CaFingerprint property identifies the CA that signed the certificate. The Principals property lists the hosts that the certificate is valid for. ValidAfter and ValidBefore give its validity period. If the certificate is not accepted, the Problem property gives the reason.</maml:para>
       <maml:para>The KnownHostsLine property holds a line that you can add to known_hosts. For a certificate, this line makes SSH trust the CA, not just one host key. Before you add such a line, ask the CA's owner for the CA's fingerprint and compare it with CaFingerprint.</maml:para>
-      <maml:para>The keys are received over the network and are not verified. Before you add a key to known_hosts, run 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' on the host's console and compare the fingerprints.</maml:para>
+      <maml:para>The keys are received over the network and are not verified. Before you add a key to known_hosts, run 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -' on the host's console and compare the fingerprints.</maml:para>
       <maml:para>The cmdlet opens a separate connection for each key. Since OpenSSH 9.8, sshd temporarily blocks a client that repeatedly connects without logging in (PerSourcePenalties). If you have run the cmdlet several times in a row, wait a minute before you connect again.</maml:para>
       <maml:para>If the connection goes through jump hosts, the cmdlet verifies their host keys and logs in to them. It does not log in to the target host.</maml:para>
       <maml:para>The cmdlet takes its SSH settings from these sources, in order of precedence: the SSH target, the topology, and ~/.ssh/config. If those settings pin a host key fingerprint, the cmdlet does not read known_hosts. Instead, it reports the key with the pinned fingerprint as Known.</maml:para>
@@ -9112,10 +9112,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 3: Get the line to add to known_hosts ----------</maml:title>
-        <dev:code>Get-EtcdSshHostKey ubuntu@10.0.0.6:2222 | Where-Object Type -EQ ssh-ed25519 | Select-Object -ExpandProperty KnownHostsLine</dev:code>
+        <maml:title>---------- Example 3: Get the lines to add to known_hosts ----------</maml:title>
+        <dev:code>Get-EtcdSshHostKey ubuntu@10.0.0.6:2222 | Select-Object -ExpandProperty KnownHostsLine</dev:code>
         <dev:remarks>
-          <maml:para>Add the line to known_hosts after you have verified the fingerprint.</maml:para>
+          <maml:para>Add the lines to known_hosts after you have verified the fingerprints.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -18989,7 +18989,7 @@
       <maml:para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill the disk is skipped.</maml:para>
       <maml:para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so specify -CopyCommand, or download the backups regularly with Copy-EtcdBackup.</maml:para>
       <maml:para>With -CopyCommand, the host copies each backup to other storage, together with the topology and the CA certificate. Before the cmdlet changes anything, it checks that every host has the command's program and the credentials file. If a copy fails, the backup stays on the host, and the next run retries the copy. Get-EtcdBackupSchedule and Get-EtcdCluster report the failure. To retry the copy immediately, run this cmdlet again.</maml:para>
-      <maml:para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once.</maml:para>
+      <maml:para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once. The cmdlet also starts a backup if the last attempt has failed, or if no recent backup exists.</maml:para>
       <maml:para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies the saved schedule.</maml:para>
       <maml:para>The cmdlet refuses if the hosts' schedule was changed from another workstation. It stops the copies or their encryption only if you specify an empty string for -CopyCommand or -EncryptionCertificatePath.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>

@@ -27,6 +27,15 @@ public partial class ErrorTextTests
     public void Every_message_has_an_action_and_every_action_a_message() => Assert.All(Texts.Keys, key =>
         Assert.Contains(key.EndsWith(".Action", StringComparison.Ordinal) ? key[..^".Action".Length] : key + ".Action", Texts.Keys));
 
+    // A host in FIPS mode has no Ed25519 host key, and accepts no such login key.
+    [Fact]
+    public void No_command_in_a_text_needs_an_Ed25519_key()
+        => Assert.All(Texts.Values, text => Assert.DoesNotContain("ed25519", text, StringComparison.Ordinal));
+
+    [Fact]
+    public void The_remedy_for_requiretty_does_not_demand_passwordless_sudo()
+        => Assert.DoesNotContain("password", Texts["SudoTerminalRequired.Action"], StringComparison.Ordinal);
+
     [Fact]
     public void No_text_is_unused() => Assert.All(
         Texts.Keys.Where(key => !key.Contains('.')),

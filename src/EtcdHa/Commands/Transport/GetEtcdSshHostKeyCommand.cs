@@ -18,8 +18,8 @@ namespace EtcdHa.Commands;
 /// ValidBefore give its validity period. If the certificate is not accepted, the Problem property gives the reason.</para>
 /// <para>The KnownHostsLine property holds a line that you can add to known_hosts. For a certificate, this line makes SSH trust the CA, not
 /// just one host key. Before you add such a line, ask the CA's owner for the CA's fingerprint and compare it with CaFingerprint.</para>
-/// <para>The keys are received over the network and are not verified. Before you add a key to known_hosts, run 'ssh-keygen -lf
-/// /etc/ssh/ssh_host_ed25519_key.pub' on the host's console and compare the fingerprints.</para>
+/// <para>The keys are received over the network and are not verified. Before you add a key to known_hosts, run 'cat
+/// /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -' on the host's console and compare the fingerprints.</para>
 /// <para>The cmdlet opens a separate connection for each key. Since OpenSSH 9.8, sshd temporarily blocks a client that repeatedly connects
 /// without logging in (PerSourcePenalties). If you have run the cmdlet several times in a row, wait a minute before you connect
 /// again.</para>
@@ -41,9 +41,9 @@ namespace EtcdHa.Commands;
 /// <para>No topology is needed.</para>
 /// </example>
 /// <example>
-/// <summary>Get the line to add to known_hosts</summary>
-/// <code>Get-EtcdSshHostKey ubuntu@10.0.0.6:2222 | Where-Object Type -EQ ssh-ed25519 | Select-Object -ExpandProperty KnownHostsLine</code>
-/// <para>Add the line to known_hosts after you have verified the fingerprint.</para>
+/// <summary>Get the lines to add to known_hosts</summary>
+/// <code>Get-EtcdSshHostKey ubuntu@10.0.0.6:2222 | Select-Object -ExpandProperty KnownHostsLine</code>
+/// <para>Add the lines to known_hosts after you have verified the fingerprints.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdSshHostKey", DefaultParameterSetName = ByCluster)]
 [OutputType(typeof(EtcdSshHostKey))]
