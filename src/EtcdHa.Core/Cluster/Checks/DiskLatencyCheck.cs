@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>
 /// Times up to 100 synced writes of 2300 bytes on the data directory's disk, like the fio test in the etcd documentation, which recommends
 /// a 99th percentile below 10 ms. One slow write may be an outlier, so an error requires that at least 10% of the writes, and at least
-/// five, exceed the heartbeat interval.
+/// five, exceed the heartbeat interval. On an overloaded host, the times include waits for a processor, and are at most a warning.
 /// </summary>
 internal static class DiskLatencyCheck
 {
@@ -18,6 +18,7 @@ internal static class DiskLatencyCheck
     private const int FewestSlowWrites = 5;
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan SlowProgramStart = TimeSpan.FromMilliseconds(30);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
@@ -50,6 +51,8 @@ internal static class DiskLatencyCheck
             count=$((count + 1))
             hundredths
         done | sed -n 's/.*copied, \([0-9.e-]*\) s.*/latency|\1/p'
+        hundredths
+        echo "latency-total|$((up - start))e-2"
         """;
 
     public static CheckResult Evaluate(RemoteAnswer answer)
@@ -67,9 +70,19 @@ internal static class DiskLatencyCheck
         string finding = FormattableString.Invariant(
             $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, and 90 % within {ninety:0.0} ms");
         int slowWrites = times.Count(time => time > Heartbeat.TotalMilliseconds);
-        CheckResult result = ninety > Heartbeat.TotalMilliseconds && slowWrites >= FewestSlowWrites ? Error(Kind, finding, Remedy(percentile))
-            : percentile > Slow.TotalMilliseconds ? Warn(Kind, finding, Remedy(percentile))
-            : Pass(Kind, finding);
+        bool isTooSlow = ninety > Heartbeat.TotalMilliseconds && slowWrites >= FewestSlowWrites;
+
+        // The time between the writes is spent on starting dd, which does not wait for this disk.
+        double? programStart = (Milliseconds(answer.Value("latency-total") ?? "") - times.Sum()) / times.Length;
+        CheckResult result = percentile switch
+        {
+            _ when percentile <= Slow.TotalMilliseconds => Pass(Kind, finding),
+            _ when programStart > SlowProgramStart.TotalMilliseconds => Warn(
+                Kind, $"{finding}, but the host was too busy for a reliable measurement",
+                "Reduce the load on the host, and run Test-EtcdHost again."),
+            _ when isTooSlow => Error(Kind, finding, Remedy(percentile)),
+            _ => Warn(Kind, finding, Remedy(percentile)),
+        };
         return result with { Value = TimeSpan.FromMilliseconds(percentile) };
 
         double Within(double share) => times[(int)Math.Ceiling(share * times.Length) - 1];

@@ -97,6 +97,15 @@ public sealed class DiskCheckTests
         Assert.Equal(EtcdCheckSeverity.Error, Latency(5, 0.3).Severity);
     }
 
+    [Theory]
+    [InlineData("410e-2", EtcdCheckSeverity.Error)]
+    [InlineData("900e-2", EtcdCheckSeverity.Warning)]
+    public void Slow_writes_are_only_a_warning_if_the_host_is_also_slow_between_the_writes(string total, EtcdCheckSeverity severity)
+    {
+        string writes = string.Concat(Enumerable.Repeat("latency|0.2\n", 20));
+        Assert.Equal(severity, DiskLatencyCheck.Evaluate(Answer($"{writes}latency-total|{total}\n")).Severity);
+    }
+
     [Fact]
     public void Latencies_are_parsed_from_dd_output_and_missing_latencies_are_reported()
     {
