@@ -38,7 +38,28 @@ join_controllers() {
     [ -z "$(controller_roots)" ] || return 0
     root=$(cgroup_roots)
     for controller in $(<"$root/cgroup.subtree_control"); do
-        echo "+$controller" >"$root/$(cgroup_name)/cgroup.subtree_control"
+        for dir in "$root/$(cgroup_name)" "$root/$(cgroup_name "$1")"; do
+            echo "+$controller" >"$dir/cgroup.subtree_control"
+        done
+    done
+}
+
+# limit_cpu HOST MICROSECONDS: limits the host's processor time in each period of 100 ms. "max" removes the limit.
+limit_cpu() {
+    local root dir pid
+    root=$(awk '$3 == "cgroup" && $4 ~ /(^|,)cpu(,|$)/ { print $2 }' /proc/mounts)
+    if [ -z "$root" ]; then
+        root=$(cgroup_roots)
+        echo +cpu >"$root/$(cgroup_name)/cgroup.subtree_control" || die "the cpu controller is not enabled in $root"
+        echo "$2 100000" >"$root/$(cgroup_name "$1")/cpu.max"
+        return
+    fi
+    dir=$root/$(cgroup_name "$1")
+    mkdir -p "$dir"
+    echo "${2/max/-1}" >"$dir/cpu.cfs_quota_us"
+    # A host with the stand-in kubelet has not joined the controllers. The second pass finds the processes that started during the first.
+    lab_is_real || for _ in 1 2; do
+        for pid in $(cgroup_pids "$1"); do echo "$pid" 2>/dev/null >"$dir/cgroup.procs" || true; done
     done
 }
 

@@ -43,10 +43,12 @@ copy_storage() { # FROM TO
 
 # Runs in the launcher's process, in its own mount namespace. With --keep-unit, nspawn exits with 133 when the host reboots, and the caller
 # must start it again.
+# On cgroup v2, a cgroup with a process of its own cannot pass controllers to its children. nspawn moves itself to a child of the cgroup
+# in which it starts, so the launcher waits in a sibling of that cgroup.
 launch_nspawn() { # HOST
     local disk layers status=133 storage=/var/lib/containers unified=1 boot=()
     disk=$(machine_dir "$1")/disk layers=$(cat "$LAB_STATE/rootfs")
-    join_cgroup "$1"
+    join_cgroup "$1/launcher"
     if lab_is_real; then
         layers=$(cat "$LAB_STATE/kubernetes"):$layers storage=/var/lib/containerd
         join_controllers "$1"
@@ -60,11 +62,14 @@ launch_nspawn() { # HOST
     export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=$unified SYSTEMD_NSPAWN_API_VFS_WRITABLE=network
     while [ $status -eq 133 ]; do
         status=0
-        systemd-nspawn --quiet --boot --directory="$disk/root" --machine="$1" --hostname="$1" \
-            --register=no --keep-unit --capability=all --system-call-filter='keyctl add_key request_key bpf' \
-            --network-namespace-path="/run/netns/$(host_netns "$1")" --bind="$disk/containers:$storage" \
-            --kill-signal=SIGRTMIN+4 --resolv-conf=off --timezone=off --link-journal=no --console=read-only "${boot[@]}" ||
-            status=$?
+        end_cgroup "$1/machine" # after a reboot, the old cgroup passes controllers on, and so accepts no process
+        (
+            join_cgroup "$1/machine"
+            exec systemd-nspawn --quiet --boot --directory="$disk/root" --machine="$1" --hostname="$1" \
+                --register=no --keep-unit --capability=all --system-call-filter='keyctl add_key request_key bpf' \
+                --network-namespace-path="/run/netns/$(host_netns "$1")" --bind="$disk/containers:$storage" \
+                --kill-signal=SIGRTMIN+4 --resolv-conf=off --timezone=off --link-journal=no --console=read-only "${boot[@]}"
+        ) || status=$?
     done
 }
 
