@@ -274,15 +274,17 @@ function Invoke-Lab {
         }
     )
 
-    $kubelet = @()
+    Invoke-Step (New-Step start-hosts ($lab, 'up'))
     & $lab fetched real
     if ($isUp) {
         $running = & $lab exec printenv ETCDHA_LAB_KUBELET
         "Using the hosts that are already running (kubelet: $running). For new hosts, run tests/Lab/lab down first."
     }
-    elseif ($LASTEXITCODE -eq 0) { $kubelet = '--kubelet', 'real' }
+    elseif ($LASTEXITCODE -eq 0) {
+        'Installing the real kubelet on the hosts.'
+        Invoke-Program $lab try real
+    }
     else { 'Using the stand-in kubelet, because Kubernetes could not be installed with micromamba or conda.' }
-    Invoke-Step (New-Step start-hosts (($lab, 'up') + $kubelet))
 
     # A cluster is bootstrapped once, so new hosts need a new staging folder.
     $hasData = 'infra0', 'infra1', 'infra2' | Where-Object { & $lab ssh $_ sudo test -d /var/lib/etcd/member; $LASTEXITCODE -eq 0 }

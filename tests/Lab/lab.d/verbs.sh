@@ -120,6 +120,7 @@ make_credentials() {
 verb_fetch() {
     [ "${1:-}" != wine ] || { fetch_wine; return; }
     [ "${1:-}" != s3 ] || { fetch_s3; return; }
+    [ "${1:-}" != ubuntu ] || { fetch_ubuntu; return; }
     need_kubelet_setting "${1:-real}"
     take_lock
     ensure_kubernetes_programs "${1:-real}" # first, so that a missing source fails before the slow build of the root file system
@@ -127,7 +128,9 @@ verb_fetch() {
     ensure_kubernetes "${1:-real}" >/dev/null
 }
 
-verb_fetched() { [ -d "$(kubernetes_dir "${1:-real}" 2>/dev/null)" ]; }
+verb_fetched() {
+    if [ "${1:-}" = ubuntu ]; then [ -d "$(ubuntu_dir)" ]; else [ -d "$(kubernetes_dir "${1:-real}" 2>/dev/null)" ]; fi
+}
 
 # Works inside `lab exec` too, if `lab fetch` ran before: the lab's network reaches no package mirror.
 verb_reinstall() {
@@ -137,6 +140,22 @@ verb_reinstall() {
     take_lock
     pick_kubelet "$1"
     reinstall_hosts
+}
+
+# Each step is a process of its own, because bash ignores `set -e` in a condition. The second reinstall removes the probe's pod.
+verb_try() {
+    local log=$LAB_STATE/kubelet.log
+    need_lab
+    need_kubelet_setting "${1:-}"
+    if { "$LAB_DIR/lab" reinstall "$1" && "$LAB_DIR/lab" __probe && "$LAB_DIR/lab" reinstall "$1"; } &>"$log"; then return; fi
+    echo "Using the stand-in kubelet, because the real kubelet did not start on this machine. See $log."
+    verb_reinstall stand-in
+}
+
+# A kubelet can run although it cannot start any container, so the probe waits for a pod.
+probe_kubelet() {
+    { tar -C "$LAB_DIR/selftest.d" -c kubelet.conf | ssh_to infra0 sudo -n tar -C /run -x; } &&
+        ssh_to infra0 sudo -n sh -eu -s <"$LAB_DIR/scripts/probe-kubelet"
 }
 
 reinstall_hosts() {
@@ -266,6 +285,16 @@ verb_pace() {
     case ${1:-} in fast | real) ;; *) die "lab pace: fast or real" ;; esac
     for host in $(lab_hosts); do
         LAB_USER=ubuntu ssh_to "$host" "echo KUBELET_PACE=$1 | sudo -n tee /etc/default/kubelet-standin" </dev/null >/dev/null
+    done
+}
+
+verb_throttle() {
+    local host quota=max
+    need_lab
+    [[ ${1:-} =~ ^([1-9][0-9]?|off)$ ]] || die "lab throttle: 1 to 99 percent of a processor, or off"
+    [ "$1" = off ] || quota=${1}000
+    for host in $(lab_hosts); do
+        ! host_is_on "$host" || limit_cpu "$host" "$quota"
     done
 }
 

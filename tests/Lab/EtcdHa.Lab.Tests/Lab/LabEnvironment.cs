@@ -9,6 +9,9 @@ public static class LabEnvironment
 
     public static bool IsUp => Environment.GetEnvironmentVariable("ETCDHA_LAB") == "1";
 
+    /// <summary>The path of the lab script.</summary>
+    internal static string Command => Variable("ETCDHA_LAB_COMMAND");
+
     internal static string State => Variable("ETCDHA_LAB_STATE");
 
     /// <summary>The folder of the lab's cache.</summary>
@@ -53,7 +56,7 @@ public static class LabEnvironment
 
     /// <summary>Runs one of the lab's commands: off, cut, on.</summary>
     internal static void Lab(params string[] arguments)
-        => LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), arguments, null, TimeSpan.FromMinutes(5)).RequireSuccess();
+        => LocalProgram.Run(Command, arguments, null, TimeSpan.FromMinutes(5)).RequireSuccess();
 
     /// <summary>Returns the path of each program that new SSH logins start on a host during an action.</summary>
     internal static string[] ProgramsStartedOn(LabHost host, Action action)
@@ -67,16 +70,16 @@ public static class LabEnvironment
         }
         finally
         {
-            traced = LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), ["traced", host.Name], null, TimeSpan.FromMinutes(1));
+            traced = LocalProgram.Run(Command, ["traced", host.Name], null, TimeSpan.FromMinutes(1));
         }
 
         return traced.RequireSuccess().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>Whether <c>lab reinstall</c> has all that it needs for a real kubelet, without a download.</summary>
-    internal static bool CanInstall(string kubelet)
+    /// <summary>Whether <c>lab fetch</c> has downloaded a real kubelet, or the programs of a profile.</summary>
+    internal static bool CanInstall(string name)
         => Driver == "nspawn"
-            && LocalProgram.Run(Variable("ETCDHA_LAB_COMMAND"), ["fetched", kubelet], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
+            && LocalProgram.Run(Command, ["fetched", name], null, TimeSpan.FromMinutes(1)).ExitCode == 0;
 
     internal static SecureString Secure(string text)
     {
