@@ -61,6 +61,7 @@ function New-DownloadStep {
         'tools' { New-Step install-tools ($lab, 'tools') -Lane lab }
         'real' { if ((Test-Conda) -or $env:ETCDHA_LAB_KUBERNETES -or $Task -eq 'CI') { New-Step download-kubernetes ($lab, 'fetch', 'real') -Lane lab } }
         { $_ -in '1.17.5', 's3' } { if (Test-Conda) { New-Step "download-$_" ($lab, 'fetch', $_) -Lane lab } }
+        'ubuntu' { New-Step download-ubuntu ($lab, 'fetch', 'ubuntu') -Lane lab }
         'wine' { if ($isX64) { New-Step download-wine ($lab, 'fetch', 'wine') -Lane lab } }
     }
 }
@@ -77,6 +78,8 @@ $soakFolders = [ordered] @{
     operations    = 'Certificates', 'CaRotation', 'Upgrade', 'Maintenance', 'ControlPlane'
     safety        = 'Cluster', 'Status', 'Configuration'
     install       = 'Install', 'Import', 'Preflight', 'Transport', 'Staging', 'Uninstall'
+    profiles      = 'Profiles'
+    slow          = 'Slow'
 }
 
 # Distributes the soak tests of a part across several jobs, so that both labs finish at about the same time.
@@ -148,6 +151,9 @@ $needs = $tiers.Soak.interruptions.Needs
 $tiers.Soak.Remove('interruptions')
 $tiers.Soak.interruptions1 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[0..3] } }
 $tiers.Soak.interruptions2 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[4..7] } }
+
+$tiers.Soak.profiles.Needs = 'lab', 'real', 'ubuntu'
+$tiers.Soak.slow.Needs = 'lab'
 
 # The rescue test is one method, so each of four jobs runs it with a share of its rows. The first job also runs the other tests.
 $tiers.Soak.rescue.Needs = 'lab'

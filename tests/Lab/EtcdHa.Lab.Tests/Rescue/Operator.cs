@@ -5,7 +5,8 @@ using EtcdHa.Tests.Engine;
 namespace EtcdHa.Lab.Tests.Rescue;
 
 /// <summary>Runs commands in a folder that has at most a snapshot at first, and performs the printed steps on the hosts.</summary>
-internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcript transcript) : IDisposable
+internal sealed class Operator(
+    RescueCluster cluster, GroundTruth truth, Transcript transcript, Func<OperatorFolder, string, ScriptResult> run) : IDisposable
 {
     private const string Snapshot = "./backups/snapshot.db";
 
@@ -30,7 +31,7 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
 
     public EtcdClusterStatus ReadStatus()
     {
-        ScriptResult result = _folder.Run("Get-EtcdCluster ./etcd.yaml -BackupPath ./backups -OutVariable shown");
+        ScriptResult result = run(_folder, "Get-EtcdCluster ./etcd.yaml -BackupPath ./backups -OutVariable shown");
         Assert.True(FirstError(result) is null, $"Get-EtcdCluster failed: {FirstError(result)}");
         return result.As<EtcdClusterStatus>().Single();
     }
@@ -181,7 +182,7 @@ internal sealed class Operator(RescueCluster cluster, GroundTruth truth, Transcr
     private ErrorRecord? Run(string command)
     {
         transcript.Add($"PS> {command}");
-        ScriptResult result = _folder.Run($". {{ {command} }} | Out-String -Width 200");
+        ScriptResult result = run(_folder, $". {{ {command} }} | Out-String -Width 200");
         IEnumerable<string> errors = result.Errors.Append(result.Terminating?.ErrorRecord).OfType<ErrorRecord>()
             .Select(error => $"ERROR {error.FullyQualifiedErrorId}: {error} {error.ErrorDetails?.RecommendedAction}");
         transcript.Add(string.Join('\n', [.. result.Warnings.Select(warning => $"WARNING: {warning}"), result.Text().Trim(), .. errors]));

@@ -1,4 +1,5 @@
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 using Xunit.Sdk;
 
 namespace EtcdHa.Lab.Tests.Rescue;
@@ -21,7 +22,7 @@ public sealed class RescueTests(OwnClusters clusters)
     public void The_advice_for_a_damaged_database_on_the_first_node_leads_to_one_healthy_cluster(string row)
         => Rescue(RescueCase.All.Single(candidate => candidate.Name == row), clusters);
 
-    internal static void Rescue(RescueCase row, OwnClusters clusters)
+    internal static void Rescue(RescueCase row, OwnClusters clusters, Func<OperatorFolder, string, ScriptResult>? run = null)
     {
         using var cluster = new RescueCluster(row);
         cluster.Build(clusters);
@@ -32,7 +33,7 @@ public sealed class RescueTests(OwnClusters clusters)
         var transcript = new Transcript();
         var truth = new GroundTruth(row, cluster, incident);
         var judge = new Judge(row, cluster, witness, truth, transcript);
-        using var rescuer = new Operator(cluster, truth, transcript);
+        using var rescuer = new Operator(cluster, truth, transcript, run ?? ((folder, script) => folder.Run(script)));
         try
         {
             rescuer.Arrive(cluster.Hosts[row.From], row.Snapshot ? incident.Snapshot : null);
