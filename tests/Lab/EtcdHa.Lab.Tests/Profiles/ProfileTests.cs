@@ -32,10 +32,8 @@ public sealed class ProfileTests(OwnClusters clusters) : IDisposable
 
         ClusterLife.Live(script => folder.Run(script));
 
-        ScriptResult booted = folder.Succeed("""
-            Get-EtcdBackup ./backups | Select-Object -First 1 |
-                Test-EtcdSnapshot -Topology (T) -Boot -Quiet -Credential ([pscredential]::new('operator', $password))
-            """);
+        ScriptResult booted = folder.Succeed(
+            "Get-EtcdBackup ./backups | Select-Object -First 1 | Test-EtcdSnapshot -Topology (T) -Boot -Quiet -SudoPassword $password");
         Assert.Equal([true], booted.As<bool>());
 
         // Without -f, this sync waits for every file system. A restore does that once, because find cannot call a shell function.
@@ -77,7 +75,7 @@ public sealed class ProfileTests(OwnClusters clusters) : IDisposable
         Assert.Contains(warnings, warning => warning.Contains("/etc/sysconfig/kubelet sets --v", StringComparison.Ordinal));
 
         string Options(string identity)
-            => $"-ThroughSsh -CisHardening -SshUser operator -SshPort {HardenedPort} -IdentityFile '{identity}' "
+            => $"-CisHardening -SshUser operator -SshPort {HardenedPort} -IdentityFile '{identity}' "
             + $"-KnownHostsFile '{knownHosts}' -JumpHost operator@{hosts[3].Address}:{HardenedPort}";
     }
 
