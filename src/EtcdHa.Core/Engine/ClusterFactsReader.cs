@@ -90,7 +90,7 @@ internal sealed class ClusterFactsReader(
         // The keys show whether the member list is outdated. Their revisions must be read after all other revisions.
         bool needsKeys = parts.HasFlag(FactParts.UidKeys) || FreshnessRule.MemberDifferences(facts).Any();
         return needsKeys
-            ? await OrAsync(WithUidKeysAsync(facts, cancellationToken), e => facts with { UidKeyError = Describe(e, Limits.Cluster) })
+            ? await OrAsync(WithUidKeysAsync(facts, cancellationToken), e => facts with { UidKeyError = Describe(e, Limits.Cutoff) })
             : facts;
     }
 
@@ -165,7 +165,7 @@ internal sealed class ClusterFactsReader(
         {
             optional.CancelAfter(Limits.Member / 4);
             facts = await inspecting;
-            facts = facts.With(ClusterView.NotQueried(facts.Topology, Describe(e, Limits.Cluster)));
+            facts = facts.With(ClusterView.NotQueried(facts.Topology, Describe(e, Limits.Cutoff)));
             facts = facts with { EtcdFailure = e as EtcdHaException };
         }
 
@@ -276,7 +276,7 @@ internal sealed class ClusterFactsReader(
                 Member = m.Member,
                 Name = m.Name,
                 State = EtcdDataState.Unknown,
-                Reason = Describe(error, Limits.Cluster),
+                Reason = Describe(error, Limits.Cutoff),
             })]);
     }
 

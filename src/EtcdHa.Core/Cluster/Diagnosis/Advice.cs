@@ -68,10 +68,10 @@ internal sealed class Advice(ClusterFacts facts)
     // A slow host is not a lost one, and a restore cannot be chosen from incomplete facts.
     private bool RestsOnTimeout(Proposal proposal)
     {
-        const EtcdActionCondition Broken =
-            EtcdActionCondition.HostCanReturn | EtcdActionCondition.HostIsGone | EtcdActionCondition.ProblemPersists;
-        bool treatsSlowHostAsBroken = (proposal.Condition & Broken) != 0 && proposal.Members.Any(facts.SlowHosts.Contains);
-        return facts.ShouldWaitLonger && (proposal.Request is RestoreRequest || treatsSlowHostAsBroken);
+        bool givesUpHosts = proposal.Condition.HasFlag(EtcdActionCondition.HostIsGone) && facts.SlowHosts.Count > 0;
+        bool treatsSlowHostAsBroken = proposal.Members.Any(facts.SlowHosts.Contains)
+            && (proposal.Condition & (EtcdActionCondition.HostCanReturn | EtcdActionCondition.ProblemPersists)) != 0;
+        return facts.ShouldWaitLonger && (proposal.Request is RestoreRequest || givesUpHosts || treatsSlowHostAsBroken);
     }
 
     private Proposal WithTimeoutHint(Proposal proposal)

@@ -99,6 +99,17 @@ public sealed class FindingTests
     }
 
     [Fact]
+    public void A_slow_survivor_is_not_given_up_together_with_two_dead_hosts()
+    {
+        ClusterFacts silent = WithoutAnswers(row => row);
+        ClusterFacts facts = silent with { Hosts = [], SlowHosts = [silent.Topology.Members[0]], Timeout = TimeSpan.FromSeconds(60) };
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts.With(silent.View) with { Staged = facts.Staged with { HasCaKey = false } });
+
+        Assert.DoesNotContain(status.NextSteps, step => step.Condition.HasFlag(EtcdActionCondition.HostIsGone));
+    }
+
+    [Fact]
     public void A_status_that_has_run_out_of_time_advises_a_longer_timeout()
     {
         ClusterFacts nothing = new(Healthy.Topology, Healthy.Staged, [], Healthy.Now)
