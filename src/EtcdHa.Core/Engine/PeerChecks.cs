@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 
 namespace EtcdHa.Core.Engine;

@@ -2,7 +2,6 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Engine;
 

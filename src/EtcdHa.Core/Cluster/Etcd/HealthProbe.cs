@@ -1,10 +1,5 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Transport.Shell;
-using EtcdHa.Core.Transport.Ssh.Connections;
-using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 

@@ -1,7 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.CaRotation;
 

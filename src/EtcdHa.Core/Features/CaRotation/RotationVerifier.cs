@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;

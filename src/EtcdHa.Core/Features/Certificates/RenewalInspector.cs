@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;

@@ -1,9 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
-using EtcdHa.Core.Transport.Shell;
-using EtcdHa.Core.Transport.Ssh.Connections;
-using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Certificates;
 

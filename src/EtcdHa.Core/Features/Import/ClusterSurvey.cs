@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Transport.Ssh.Jump;
 
 namespace EtcdHa.Core.Features.Import;
 

@@ -5,7 +5,6 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Maintenance;
 

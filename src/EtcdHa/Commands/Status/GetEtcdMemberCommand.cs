@@ -1,4 +1,3 @@
-using System.Management.Automation;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;

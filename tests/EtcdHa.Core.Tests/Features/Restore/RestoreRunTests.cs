@@ -15,7 +15,6 @@ using EtcdHa.Core.Tests.Documents.Snapshots;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Transport.Ssh.Config;
-using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 
