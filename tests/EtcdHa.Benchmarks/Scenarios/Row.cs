@@ -14,7 +14,7 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
         | --- | --: | --- | --: | --: | --- |
         """;
 
-    // The time that Get-EtcdCluster gives one host by default.
+    // The time that Get-EtcdCluster waits for a dead host by default.
     private const double TimeoutMilliseconds = 10_000;
 
     public string Unit { get; init; } = "ms";
