@@ -50,7 +50,8 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public Proposal WaitLonger()
     {
-        Proposal query = new Proposal("Query the cluster again with a longer -Timeout.", "Get-EtcdCluster")
+        string purpose = facts.SlowHosts.Count > 0 ? $", to wait for {HostsOf(facts.SlowHosts)}" : "";
+        Proposal query = new Proposal($"Query the cluster again with a longer -Timeout{purpose}.", "Get-EtcdCluster")
             .With("Timeout", $"{(int)ClusterFacts.LongestTimeout.TotalMinutes}m").When(facts.ShouldWaitLonger);
         return facts.BackupFolder is { } folder ? query.With("BackupPath", folder) : query;
     }
