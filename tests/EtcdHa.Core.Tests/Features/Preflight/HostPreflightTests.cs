@@ -31,6 +31,7 @@ public sealed class HostPreflightTests : PreflightTest
             Enum.GetValues<EtcdHostCheckKind>().Except(
                 [
                     EtcdHostCheckKind.Reachability,
+                    EtcdHostCheckKind.Route,
                     EtcdHostCheckKind.KubeletVersion,
                     EtcdHostCheckKind.CgroupDriver,
                     EtcdHostCheckKind.SandboxImage,

@@ -204,7 +204,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         "---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\nComment: \"x\"\nP2/56wAAAi4A\n---- END SSH2 ENCRYPTED PRIVATE KEY ----\n",
         "SshIdentityFileSsh2",
         "ssh-keygen -i")]
-    [InlineData("-----BEGIN DSA PRIVATE KEY-----\nMIIBuw==\n-----END DSA PRIVATE KEY-----\n", "SshIdentityFileDsa", "ed25519")]
+    [InlineData("-----BEGIN DSA PRIVATE KEY-----\nMIIBuw==\n-----END DSA PRIVATE KEY-----\n", "SshIdentityFileDsa", "ssh-keygen -t ecdsa")]
     [InlineData(
         "-----BEGIN OPENSSH PRIVATE KEY-----\nc2VjcmV0\n-----END OPENSSH PRIVATE KEY-----\n", "SshIdentityFileInvalid", "ssh-keygen -y")]
     [InlineData("-----BEGIN RSA PRIVATE KEY-----\nMIIBuw==\n-----END RSA PRIVATE KEY-----\n", "SshIdentityFileInvalid", "ssh-keygen -y")]
