@@ -103,8 +103,8 @@ internal sealed class SilentHosts(ISshConnector connector) : ISshConnector, IDis
         }
     }
 
-    // The login shows only whether sshd has greeted. A plain connection tells a dead host from an overloaded one. It is opened late and
-    // only once, because sshd and fail2ban count a connection without a login against the client.
+    // The login shows only whether sshd has greeted. A plain connection shows whether the host is dead or overloaded. It is opened late
+    // and only once, because sshd and fail2ban count a connection without a login against the client.
     private async Task<bool> IsSilentAsync(ResolvedSshTarget target, Task connecting, TimeSpan limit, CancellationToken cancellationToken)
     {
         TimeSpan beforeProbe = limit > 2 * SilentPorts.ProbeTime ? limit - SilentPorts.ProbeTime : limit / 2;
