@@ -16,5 +16,5 @@ internal static class RunspaceConnections
 
     /// <summary>Call this method on the pipeline thread.</summary>
     public static SshConnectionLease Take() =>
-        (Runspace.DefaultRunspace is { } runspace ? Leases.GetOrCreateValue(runspace) : new SshConnectionLeases()).Take();
+        Runspace.DefaultRunspace is { } runspace ? Leases.GetOrCreateValue(runspace).Take() : SshConnectionLease.Unshared();
 }

@@ -194,7 +194,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         {
             SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
             EtcdTopology topology = TopologyStore.Resolve(Topology, _staging);
-            using SshConnectionLease connections = new SshConnectionLeases().Take();
+            using SshConnectionLease connections = SshConnectionLease.Unshared();
             ISshConnector connector = connections.Connector(pipeline);
             await using var cluster =
                 new ClusterWork(topology, topology.Members, _staging, ThrottleLimit, "Querying members", pipeline, connector, targets);

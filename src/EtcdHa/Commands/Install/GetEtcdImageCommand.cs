@@ -119,7 +119,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
 
     private protected override async Task ProcessRecordAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
-        using SshConnectionLease connections = new SshConnectionLeases().Take();
+        using SshConnectionLease connections = SshConnectionLease.Unshared();
         ISshConnector connector = connections.Connector(pipeline);
         ResolvedSshTarget target = new SshTargetResolver(SshEnvironment.Current()).Resolve(From);
         foreach (string? version in (string?[]?)KubernetesVersion ?? [null])

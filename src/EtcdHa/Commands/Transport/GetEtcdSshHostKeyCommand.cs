@@ -95,7 +95,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
         var resolver = new SshTargetResolver(SshEnvironment.Current());
-        using SshConnectionLease connections = new SshConnectionLeases().Take();
+        using SshConnectionLease connections = SshConnectionLease.Unshared();
         ISshConnector hops = connections.Connector(pipeline);
         await HostFanOut.RunAsync(
             pipeline,

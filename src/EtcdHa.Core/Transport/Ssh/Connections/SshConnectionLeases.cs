@@ -45,6 +45,9 @@ internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack
     /// <inheritdoc cref="SshConnectionPool.DeclinedKeys"/>
     public ConcurrentBag<string> DeclinedKeys => pool.DeclinedKeys;
 
+    /// <summary>Returns the only lease of a new pool.</summary>
+    public static SshConnectionLease Unshared() => new SshConnectionLeases().Take();
+
     public bool IsConnected(ResolvedSshTarget target) => pool.IsConnected(target);
 
     /// <inheritdoc cref="SshConnectionPool.CreateConnector"/>
