@@ -56,7 +56,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     {
         if (topology.ClusterId is not null && !_files.Exists(_certificatePath) && !_files.Exists(_keyPath))
         {
-            string import = CommandText.For(topology, "Import-EtcdCluster", CommandText.StagingArgument(topology, folder.Path).Trim());
+            string import = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster");
             throw new EtcdCertificateException(EtcdError.CaOfExistingCluster, topology, folder.Path, import);
         }
     }

@@ -127,8 +127,7 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             return $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}";
         }
 
-        string withStagingPath = (arguments + CommandText.StagingArgument(topology, stagingPath)).Trim();
-        string command = CommandText.For(topology, Cmdlet, withStagingPath);
+        string command = CommandText.WithStaging(topology, stagingPath, Cmdlet, arguments);
         return PipedTo is null ? command : $"{command} | {PipedTo}";
     }
 }

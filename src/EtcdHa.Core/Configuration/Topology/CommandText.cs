@@ -38,11 +38,11 @@ internal static partial class CommandText
         return hasOwnFile ? $"{import} | Export-EtcdTopology {Quote(topology.Path!)} -Force" : $"$topology = {import}";
     }
 
-    /// <summary>Returns -StagingPath with a leading space; empty for the default staging folder.</summary>
-    public static string StagingArgument(EtcdTopology topology, string stagingPath)
+    /// <summary>Like <see cref="For"/>, and adds -StagingPath unless the staging folder is the default one.</summary>
+    public static string WithStaging(EtcdTopology topology, string stagingPath, string cmdlet, string arguments = "")
     {
         bool isDefault = topology.Path is { } path && Path.Join(Path.GetDirectoryName(path), StagingName) == stagingPath;
-        return isDefault ? "" : $" -StagingPath {Quote(stagingPath)}";
+        return For(topology, cmdlet, (isDefault ? arguments : $"{arguments} -StagingPath {Quote(stagingPath)}").Trim());
     }
 
     /// <summary>Returns a text as an argument of a command. The text is quoted unless it is a plain name or an IPv4 address.</summary>

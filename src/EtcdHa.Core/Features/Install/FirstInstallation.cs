@@ -34,9 +34,8 @@ internal static class FirstInstallation
 
         void Add(string step, string cmdlet, string arguments)
         {
-            string all = $"{CommandText.StagingArgument(topology, stagingPath)} {arguments}".Trim();
             lines.Add($"  - {step}:");
-            lines.Add($"      {CommandText.For(topology, cmdlet, all)}");
+            lines.Add($"      {CommandText.WithStaging(topology, stagingPath, cmdlet, arguments)}");
         }
     }
 }

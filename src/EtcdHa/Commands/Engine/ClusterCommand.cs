@@ -184,11 +184,11 @@ public abstract class ClusterCommand : MemberCommand
     {
         foreach (ClusterWork cluster in _unfinished.Values)
         {
-            string staging = CommandText.StagingArgument(cluster.Topology, cluster.StagingPath).Trim();
+            string status = CommandText.WithStaging(cluster.Topology, cluster.StagingPath, "Get-EtcdCluster");
             string phase = cluster.LastPhase is { } last ? $" The last phase that had begun was: {last}." : "";
             Host.Warn(TerminalText.Sanitize(
                 $"{MyInvocation.MyCommand.Name} was interrupted on {cluster.Topology}.{phase} To resume, run the same command again. "
-                + $"To see the state of the cluster, run {CommandText.For(cluster.Topology, "Get-EtcdCluster", staging)}"));
+                + $"To see the state of the cluster, run {status}"));
         }
     }
 
