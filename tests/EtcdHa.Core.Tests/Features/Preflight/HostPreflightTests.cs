@@ -179,4 +179,21 @@ public sealed class HostPreflightTests : PreflightTest
             ],
             Of(rows, EtcdHostCheckKind.ManifestFolder).Select(r => (r.Severity, r.Target)));
     }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public async Task A_socket_without_an_owner_takes_the_port_only_if_it_stays(int listings, bool isTaken)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        EtcdTopology cluster = NewCluster();
+        host.Install("ss", $"""
+            echo >> {host.Root}/listings
+            [ "$(wc -l < {host.Root}/listings)" -gt {listings} ] || echo 'LISTEN 0 4096 0.0.0.0:{cluster.PeerPort} 0.0.0.0:*'
+            """);
+
+        IReadOnlyList<EtcdHostCheck> rows = await RunAsync(cluster, null, null, Host(cluster, 0, host));
+
+        Assert.Equal(isTaken, Of(rows, EtcdHostCheckKind.Port).Any(row => row.Severity == EtcdCheckSeverity.Error));
+    }
 }
