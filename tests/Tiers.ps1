@@ -123,13 +123,13 @@ $tiers = @{
         integration   = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
         kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob kubernetes ($integration + '-class', '*.RealKubernetesTests') } }
         kills         = @{ Needs = 'lab'; Jobs = { New-LabJob kills ($integration + '-class', '*.InterruptionTests') } }
+        format        = @{ Jobs = { New-Step format $format } }
 
         # This part also takes any other lab test that is marked [Integration].
         sequences     = @{
             Needs = 'lab'
             Jobs  = { New-LabJob sequences ($integration + '-class-', '*.RealKubernetesTests', '-class-', '*.InterruptionTests') }
         }
-        format        = @{ Jobs = { New-Step format $format } }
         demonstration = $demonstration
     }
 

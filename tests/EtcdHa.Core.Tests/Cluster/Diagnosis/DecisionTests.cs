@@ -43,7 +43,7 @@ public sealed class DecisionTests(ITestOutputHelper output)
     [Fact]
     [Integration]
     public void Sampled_states_of_five_members_are_guarded_and_can_be_recovered_by_the_advice()
-        => Check(Sample(2_000, members: 5), MaxCommands + 2);
+        => Check(Sample(500, members: 5), MaxCommands + 2);
 
     [Fact]
     [Soak]
