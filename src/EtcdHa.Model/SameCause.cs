@@ -22,6 +22,16 @@ internal static partial class SameCause
         let others = string.Join(", ", same.Select(host).Distinct().Skip(1))
         select others.Length == 0 ? message(same.First()) : $"{message(same.First()).TrimEnd('.')}. The same happened on {others}.";
 
+    /// <summary>Joins messages that differ only in the host before their first colon into one message that names all hosts.</summary>
+    public static IEnumerable<string> MergeEqual(IEnumerable<string> messages) =>
+        from message in messages.Distinct()
+        let host = LeadingHost().Match(message).Value
+        group host by (HasHost: host.Length > 0, Text: message[host.Length..]) into same
+        select string.Join(", ", same) + same.Key.Text;
+
+    [GeneratedRegex(@"^\S+(?=: )")]
+    private static partial Regex LeadingHost();
+
     // Fingerprints, IP addresses with the source port of a connection, container and pod IDs, and times.
     [GeneratedRegex(
         @"SHA256:[\w+/]+|(\b\d{1,3}(\.\d{1,3}){3}|\[[0-9a-f:]+\])(:[3-6]\d{4})?|\b[0-9a-f]{32,}\b|\d\d:\d\d:\d\d(\.\d+)?",

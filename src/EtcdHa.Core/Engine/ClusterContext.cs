@@ -23,9 +23,6 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public RunEvents Events { get; init; } = RunEvents.Silent;
 
-    /// <summary>The warnings from the topology's validation. The prompt repeats them, because they may have scrolled away.</summary>
-    public IReadOnlyList<string> TopologyWarnings { get; init; } = [];
-
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>The identity and the log of the running cmdlet. The identity is written to each changed host's lock and journal.</summary>

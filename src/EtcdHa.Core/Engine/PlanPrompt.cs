@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Engine;
 
 /// <summary>A plan as text. Lines end with LF.</summary>
 /// <param name="Full">Everything that the plan does, for -WhatIf.</param>
-/// <param name="Brief">The text of the prompt. It ends with the warnings, the data loss and the downtime.</param>
+/// <param name="Brief">The text of the prompt. It ends with the data loss and the downtime.</param>
 /// <param name="IsRoutine">See <see cref="ProcedurePlan.IsRoutine"/>.</param>
 internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRoutine)
 {
@@ -14,24 +14,27 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
     private const int MinPhaseLines = 5;
     private const string Indent = "      ";
 
-    /// <param name="warnings">The warnings that the procedure has reported. They may have scrolled out of the window.</param>
+    /// <param name="warnings">The warnings that the procedure has reported. They are directly above the prompt.</param>
     public static PlanPrompt Of(ProcedurePlan plan, ClusterContext context, IReadOnlyList<string> warnings)
     {
         string members = string.Join(", ", context.Topology.Members.Select(m => WithHost(m, context)));
-        string[] header = [plan.Summary + ".", "Members: " + members];
+        string[] header = [plan.Summary + ".", "Cluster members: " + members];
         string[] notes = [.. plan.LeftOut.Select(failure => $"Left out: {failure.Message}"), .. plan.Notes];
         string[] risks = [.. Risks(plan, context)];
         string[] details = plan.Details is null ? [] : [plan.Details, ""];
         string[] full = [.. header, "", .. details, .. plan.Phases.SelectMany(PhaseWithChanges), "", .. notes, .. risks];
 
-        string[] allWarnings = [.. MergeHosts(context.TopologyWarnings.Concat(warnings).Concat(plan.Warnings).Distinct())];
         string[] abovePhases = [.. Wrap(header), ""];
-        string[] aboveWarnings = ["", .. Wrap(notes)];
-        string[] belowWarnings = Wrap(risks);
-        int roomForWarnings = MaxLines - MinPhaseLines - abovePhases.Length - aboveWarnings.Length - belowWarnings.Length;
-        string[] belowPhases = [.. aboveWarnings, .. WarningLines(allWarnings, Math.Max(roomForWarnings, 2)), .. belowWarnings];
-        int roomForPhases = MaxLines - abovePhases.Length - belowPhases.Length;
-        string[] brief = [.. abovePhases, .. PhaseLines(plan, roomForPhases), .. belowPhases];
+        string[] belowPhases = ["", .. Wrap([.. notes, .. plan.Warnings.Select(warning => $"Warning: {warning}")])];
+        string[] last = Wrap(risks);
+        int room = MaxLines - abovePhases.Length - belowPhases.Length - last.Length;
+
+        // Leave room for the warnings, so that they stay in the window.
+        int warningLines = Wrap(warnings.Select(warning => $"WARNING: {warning}")).Length;
+        bool mayScroll = warningLines > 0 && room - warningLines < MinPhaseLines;
+        string[] reminder = mayScroll ? [$"Before you answer, read the {Plural.Of(warnings.Count, "warning")} above this plan."] : [];
+        int roomForPhases = room - (mayScroll ? reminder.Length : warningLines);
+        string[] brief = [.. abovePhases, .. PhaseLines(plan, roomForPhases), .. belowPhases, .. reminder, .. last];
         return new(string.Join('\n', full).TrimEnd() + "\n", string.Join('\n', brief).TrimEnd() + "\n", plan.IsRoutine);
     }
 
@@ -92,32 +95,6 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
         return hidden == 0 ? shown : [.. shown, $"Not shown: {Plural.Of(hidden, "changed line")}."];
     }
 
-    // Warnings that differ only in the host at their start become one warning that names all hosts.
-    private static IEnumerable<string> MergeHosts(IEnumerable<string> warnings) =>
-        from warning in warnings
-        let host = LeadingHost().Match(warning).Value
-        group host by (HasHost: host.Length > 0, Text: warning[host.Length..]) into same
-        select string.Join(", ", same) + same.Key.Text;
-
-    // Shortens the longest warnings first, so that every warning is shown if there is a line for each.
-    private static IEnumerable<string> WarningLines(string[] warnings, int room)
-    {
-        string[][] wrapped = [.. warnings.Select(warning => Wrap([$"Warning: {warning.Split('\n')[0]}"]))];
-        int maxLinesEach = room;
-        while (maxLinesEach > 1 && wrapped.Sum(lines => Math.Min(lines.Length, maxLinesEach)) > room)
-        {
-            maxLinesEach--;
-        }
-
-        IEnumerable<string> shortened = wrapped.SelectMany(
-            lines => lines.Length <= maxLinesEach ? lines : [.. lines[..(maxLinesEach - 1)], Cut(lines[maxLinesEach - 1])]);
-        return warnings.Length <= room
-            ? shortened
-            : shortened.Take(room - 1).Append($"Warning: {warnings.Length - room + 1} more. Scroll up to read them.");
-
-        static string Cut(string line) => line[..Math.Max(line.LastIndexOf(' '), 0)] + " ...";
-    }
-
     private static string[] Wrap(IEnumerable<string> texts)
         => [.. texts.SelectMany(text => text.Split('\n')).SelectMany(line => TerminalText.Wrap(line))];
 
@@ -159,7 +136,4 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
 
     [GeneratedRegex(@"\n(?=\S)")]
     private static partial Regex UnindentedLine();
-
-    [GeneratedRegex(@"^\S+(?=: )")]
-    private static partial Regex LeadingHost();
 }

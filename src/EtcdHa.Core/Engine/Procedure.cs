@@ -23,7 +23,7 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// <summary>Lines that the operator must read before confirming. They are never shortened.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>Warnings for the prompt, in addition to those that the procedure has reported.</summary>
+    /// <summary>Warnings that only the prompt shows.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The sentence after "Data loss:"; null if the procedure does not touch the data.</summary>

@@ -9,29 +9,28 @@ namespace EtcdHa.Core.Tests.Engine;
 public sealed class PlanPromptTests
 {
     [Fact]
-    public void A_long_warning_is_shortened_so_that_the_warnings_after_it_are_still_shown()
+    public void A_warning_is_not_repeated_and_stays_in_the_window_with_the_prompt()
     {
-        string[] lines = Prompt(string.Join(' ', Enumerable.Repeat("long", 500)), "The CA expires soon.");
+        string details = string.Join('\n', Enumerable.Range(0, 30).Select(i => $"infra{i}: etcd.yaml"));
 
-        Assert.InRange(lines.Length, 5, 25);
-        Assert.EndsWith("long ...", lines[^4], StringComparison.Ordinal);
-        Assert.Equal(["Warning: The CA expires soon.", "Data loss: none.", "Downtime: none."], lines[^3..]);
+        string[] lines = Prompt(details, ["The CA expires soon.", "The disk is slow.", "Swap is on."]);
+
+        Assert.InRange(lines.Length + 3, 24, 25);
+        Assert.DoesNotContain(lines, line => line.Contains("warning", StringComparison.OrdinalIgnoreCase));
     }
 
     [Fact]
-    public void Warnings_that_do_not_fit_the_window_are_counted()
+    public void The_prompt_refers_to_warnings_that_do_not_fit_the_window()
     {
-        string[] lines = Prompt([.. Enumerable.Range(1, 40).Select(number => $"Problem {number}.")]);
+        string[] lines = Prompt(null, [.. Enumerable.Range(1, 40).Select(number => $"Problem {number}.")]);
 
-        int shown = lines.Count(line => line.StartsWith("Warning: Problem", StringComparison.Ordinal));
-        Assert.InRange(lines.Length, 5, 25);
-        Assert.Equal($"Warning: {40 - shown} more. Scroll up to read them.", lines[^3]);
+        Assert.Equal(["Before you answer, read the 40 warnings above this plan.", "Data loss: none.", "Downtime: none."], lines[^3..]);
     }
 
     [Fact]
     public void The_same_warning_for_several_hosts_is_shown_once() => Assert.Equal(
-        ["Warning: a@10.0.0.6, a@10.0.0.8: no runtime.", "Warning: a@10.0.0.7: no swap."],
-        Prompt("a@10.0.0.6: no runtime.", "a@10.0.0.7: no swap.", "a@10.0.0.8: no runtime.")[^4..^2]);
+        ["a@10.0.0.6, a@10.0.0.8: no runtime.", "a@10.0.0.7: no swap."],
+        SameCause.MergeEqual(["a@10.0.0.6: no runtime.", "a@10.0.0.7: no swap.", "a@10.0.0.8: no runtime."]));
 
     [Fact]
     public void A_diff_is_cut_only_between_files_and_the_hidden_lines_are_counted()
@@ -66,8 +65,6 @@ public sealed class PlanPromptTests
             ["infra0, infra1, infra2: DiskLatency: synced within 140.1 ms (measured on infra1). Use an SSD."],
             InstallPreflight.Warnings(rows));
     }
-
-    private static string[] Prompt(params string[] warnings) => Prompt(null, warnings);
 
     private static string[] Prompt(string? details, string[] warnings)
     {

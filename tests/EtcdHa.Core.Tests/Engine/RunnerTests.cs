@@ -225,7 +225,7 @@ public sealed class RunnerTests : IDisposable
         Assert.Equal(
             """
             Test.
-            Members: infra0 (ubuntu@10.0.0.6), infra1 (ubuntu@10.0.0.7), infra2 (ubuntu@10.0.0.8)
+            Cluster members: infra0 (ubuntu@10.0.0.6), infra1 (ubuntu@10.0.0.7), infra2 (ubuntu@10.0.0.8)
 
              1. check: Check it
              2. swap: Change it

@@ -120,7 +120,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         }
 
         EtcdPlan plan = Plan(request, staged, [.. allFacts.Where(changes.ContainsKey).Select(facts => changes[facts])], decisions, now);
-        foreach (string warning in warnings)
+        foreach (string warning in SameCause.MergeEqual(warnings))
         {
             context.Events.Warning(warning);
         }

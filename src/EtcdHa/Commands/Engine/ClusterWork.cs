@@ -189,7 +189,6 @@ internal sealed class ClusterWork(
     {
         Run = RunOf(identity),
         Settings = settings with { ThrottleLimit = throttleLimit },
-        TopologyWarnings = TopologyRules.Validate(topology).RepeatedWarnings,
     };
 
     /// <summary>Runs a procedure, and writes its <see cref="EtcdOperation"/> unless it was refused or not confirmed.</summary>
