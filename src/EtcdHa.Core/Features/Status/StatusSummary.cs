@@ -16,7 +16,7 @@ internal static class StatusSummary
         .. Section(null, Columns([.. Facts(cluster)])),
         .. Section("Problems", cluster.Problems.Select(problem => $"  ! {problem}")),
         .. Section("Advisories", cluster.Advisories.Select(advisory => $"  ! {advisory}")),
-        .. Section("Notes", cluster.Notes.Select(note => $"  - {note}")),
+        .. Section("Notes", cluster.Notes.SelectMany(note => Note(note, cluster.Findings))),
         .. Section("Next steps", [.. Steps(cluster.NextSteps), .. Runbook(cluster.Findings)]),
     ];
 
@@ -31,10 +31,21 @@ internal static class StatusSummary
         => string.Join(' ', [WithDataLoss(action), .. action.Description.Split('\n').Skip(1).Select(line => line.Trim()), action.Command])
             .TrimEnd();
 
-    public static string Quorum(EtcdQuorum quorum)
+    public static string Voters(EtcdQuorum quorum)
         => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} {(quorum.HasQuorum is null ? "known to be healthy" : "healthy")}, "
-            + $"{quorum.Quorum} needed for quorum."
+            + $"{quorum.Quorum} needed for quorum";
+
+    public static string Quorum(EtcdQuorum quorum)
+        => $"{Voters(quorum)}."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
+
+    // The command at the end of a note gets its own line, so that it can be pasted.
+    private static string[] Note(string note, IEnumerable<EtcdFinding> findings)
+    {
+        string? command = findings.SelectMany(finding => finding.Actions).Select(action => action.Command)
+            .FirstOrDefault(text => text.Length > 0 && note.EndsWith($" {text}", StringComparison.Ordinal));
+        return command is null ? [$"  - {note}"] : [$"  - {note[..^command.Length].TrimEnd()}", $"      {command}"];
+    }
 
     private static string WithDataLoss(EtcdAction action)
     {
@@ -70,7 +81,7 @@ internal static class StatusSummary
         return matchesTopology ? member.Address : string.Join(", ", entry.PeerUrls);
     }
 
-    private static string HealthOf(EtcdQuorumMember entry) => entry switch
+    public static string HealthOf(EtcdQuorumMember entry) => entry switch
     {
         { ServingState: EtcdServingState.Serving } => "healthy",
         { HasStarted: false } => "never started",

@@ -228,6 +228,18 @@ public sealed class ClusterStatusTests
         return Of(quorum with { Members = [.. quorum.Members.Select(m => m with { Health = Health with { Alarms = [alarm] } })] });
     }
 
+    [Fact]
+    public void The_command_of_a_note_is_on_its_own_line()
+    {
+        ClusterFacts facts = Facts(Quorum("SSS"));
+        EtcdFinding finding = Of(Quorum("SNN")).Findings.First(found => found.Actions.Any(action => action.Command.Length > 0));
+        string command = finding.Actions.First(action => action.Command.Length > 0).Command;
+        EtcdClusterStatus status = ClusterStatus.Of(facts) with { Findings = [finding], Notes = [$"A file is missing. {command}"] };
+
+        Assert.Equal(
+            ["  - A file is missing.", $"      {command}"], StatusSummary.Of(status).SkipWhile(line => line != "Notes").Skip(1).Take(2));
+    }
+
     private static EtcdClusterStatus Of(EtcdQuorum quorum) => ClusterStatus.Of(Facts(quorum));
 
     // What Get-EtcdCluster -SkipHostCheck observes. The staging folder is the default one.

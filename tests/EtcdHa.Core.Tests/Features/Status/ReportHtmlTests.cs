@@ -130,7 +130,7 @@ public sealed partial class ReportHtmlTests
         string summary = Section(
             DetailedFacts.Healthy(new([ModelHost.Healthy, ModelHost.Healthy, new(Role.Voter, Data.Empty, Pod.Exited)])), "summary").Value;
 
-        Wording.Mentions(summary, "AtRisk", "2 of 3 members healthy", "Repair-EtcdMember");
+        Wording.Mentions(summary, "AtRisk", "2 of 3 voters healthy", "Repair-EtcdMember");
     }
 
     [Fact]

@@ -121,7 +121,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
         (EtcdClusterStatus status, XElement page, _) = Report("broken", "$broken");
 
         Assert.Equal("✗ AtRisk", Tiles(page)[0]);
-        Assert.Matches("(?s)2 of 3 members healthy.*on 2 of 3 hosts", Section(page, "summary").Value);
+        Assert.Matches("(?s)2 of 3 voters healthy.*on 2 of 3 hosts", Section(page, "summary").Value);
         Assert.Equal("✗ not inspected", Row(page, "hosts", "infra2")[1][1]);
         Assert.Equal(
             ["infra1", "infra2"],

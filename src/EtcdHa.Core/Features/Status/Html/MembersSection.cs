@@ -22,7 +22,7 @@ internal static class MembersSection
             "health",
             "Health",
             Note("Each endpoint was checked over mutual TLS with a linearizable read, and queried for its alarms and status."),
-            Table("health", HealthHeads, Body(facts.Topology.Members.Select(member => Health(member, HealthOf(facts, member)))))),
+            Table("health", HealthHeads, Body(facts.Topology.Members.Select(member => Health(member, facts.View.Find(member)))))),
         Section(
             "identities",
             "Member IDs and URLs",
@@ -35,15 +35,17 @@ internal static class MembersSection
 
     public static EtcdEndpointHealth? HealthOf(ClusterFacts facts, EtcdMember member) => facts.View.Find(member)?.Health;
 
-    private static Markup Health(EtcdMember member, EtcdEndpointHealth? health)
+    private static Markup Health(EtcdMember member, EtcdQuorumMember? entry)
     {
-        if (health is null)
+        if (entry?.Health is not { } health)
         {
             return Row(Text(member.Name), State(Tone.Doubtful, "not checked"), Unknown, Unknown, Unknown, Unknown, Unknown, Unknown);
         }
 
-        Markup state = health.Healthy ? State(Tone.Good, "healthy")
-            : Lines(State(Tone.Bad, "unhealthy"), Small(health.Error));
+        string word = StatusSummary.HealthOf(entry);
+        Markup state = entry.ServingState == EtcdServingState.Serving
+            ? State(Tone.Good, word)
+            : Lines(State(Tone.Bad, word), Small(health.Error));
         return Row(
             Lines(Text(member.Name), Small(health.Endpoint), Small(health.From is null ? "" : "through " + health.From)),
             Lines([state, .. health.Alarms.Select(a => State(Tone.Bad, "alarm " + a))]),

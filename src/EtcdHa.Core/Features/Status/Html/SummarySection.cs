@@ -30,11 +30,8 @@ internal static class SummarySection
 
     private static Markup Health(EtcdClusterStatus status, ClusterFacts facts)
     {
-        EtcdEndpointHealth?[] rows = [.. facts.Topology.Members.Select(member => MembersSection.HealthOf(facts, member))];
-        int healthy = rows.Count(row => row is { Healthy: true });
-        string more = rows.All(row => row is null)
-            ? "Not checked; see the reason below"
-            : $"{healthy} of {Plural.Of(rows.Length, "member")} healthy, {facts.Majority} needed for quorum";
+        bool isChecked = facts.Topology.Members.Any(member => MembersSection.HealthOf(facts, member) is not null);
+        string more = isChecked ? StatusSummary.Voters(status.Quorum) : "Not checked; see the reason below";
         Tone tone = status.State switch
         {
             EtcdClusterState.Ok => Tone.Good,
@@ -62,10 +59,10 @@ internal static class SummarySection
         bool hasAllHosts = facts.Hosts.Count == facts.Topology.Members.Count;
         string hosts = Plural.Of(facts.Topology.Members.Count, "host");
         string where = hasAllHosts ? $"on {hosts}" : $"on {facts.Hosts.Count} of {hosts}";
-        int invalid = files.Count(file => !file.Passed);
-        if (invalid > 0)
+        EtcdFileCheck[] invalid = [.. files.Where(file => !file.Passed)];
+        if (invalid is [var first, ..])
         {
-            return Tile(Tone.Bad, "Files", $"{invalid} of {files.Length} invalid", where);
+            return Tile(Tone.Bad, "Files", $"{invalid.Length} of {files.Length} invalid", $"{where}; first: {first.Path}");
         }
 
         return hasAllHosts
