@@ -49,7 +49,7 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
     /// are allowed.
     /// </summary>
     [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all members")]
-    [ArgumentCompleter(typeof(MemberCompleter))]
+    [ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
     public override string[]? Member { get; set; }
 
     /// <summary>

@@ -41,7 +41,7 @@ public abstract class MemberCommand : AsyncCmdlet
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [PSDefaultValue(Help = "all members")]
-    [ArgumentCompleter(typeof(MemberCompleter))]
+    [ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
     public virtual string[]? Member { get; set; }
 
     /// <summary>

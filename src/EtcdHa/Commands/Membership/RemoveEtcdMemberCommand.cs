@@ -49,7 +49,7 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
     /// property, the cmdlet takes the member from that property.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = nameof(Member))]
-    [SupportsWildcards, ValidateNotNullOrEmpty, ArgumentCompleter(typeof(MemberCompleter))]
+    [SupportsWildcards, ValidateNotNullOrEmpty, ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
     public override string[]? Member { get; set; }
 
     /// <summary>The hexadecimal ID of a member that is not in the topology.</summary>

@@ -11,6 +11,7 @@ public sealed class ResultArgumentTests : CommandTest
     [InlineData("New-EtcdCertificateSet $configs[1]", "infra1")]
     [InlineData("New-EtcdCertificateSet -Topology $configs[0, 2]", "infra0 infra2")]
     [InlineData("New-EtcdCertificateSet $configs[1] -Member infra2", "infra2")]
+    [InlineData("New-EtcdCertificateSet $configs -Member $configs[0, 2]", "infra0 infra2")]
     [InlineData("$configs | ForEach-Object { New-EtcdCertificateSet $_ }", "infra0 infra1 infra2")]
     public void A_result_as_an_argument_selects_its_member_and_its_staging_folder(string script, string members)
     {
