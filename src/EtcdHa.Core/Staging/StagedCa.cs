@@ -54,11 +54,23 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// <exception cref="EtcdCertificateException"><c>CaOfExistingCluster</c>: the cluster exists, and the folder has no CA.</exception>
     public void RequireCaOfExistingCluster(EtcdTopology topology)
     {
-        if (topology.ClusterId is not null && !_files.Exists(_certificatePath) && !_files.Exists(_keyPath))
+        // If the file is from before the installation, only the UID remains of what an earlier step has found on the hosts.
+        bool exists = topology.ClusterId is not null || topology.ClusterUid is not null;
+        if (exists && !_files.Exists(_certificatePath) && !_files.Exists(_keyPath))
         {
-            string import = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster");
+            string includeKey = topology.Members.Any(topology.HoldsCaKey) ? "-IncludeCaKey" : "";
+            string import = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster", includeKey);
             throw new EtcdCertificateException(EtcdError.CaOfExistingCluster, topology, folder.Path, import);
         }
+    }
+
+    /// <summary>Returns the error <c>CaKeyMissing</c>.</summary>
+    /// <param name="owner">The member, host or cluster that needs the certificates.</param>
+    /// <param name="keyPath">Null for the key of the current CA.</param>
+    public EtcdCertificateException KeyMissing(EtcdTopology topology, object owner, IEnumerable<string> names, string? keyPath = null)
+    {
+        string download = CommandText.Refresh(topology, folder.Path) + " -IncludeCaKey";
+        return new(EtcdError.CaKeyMissing, keyPath ?? _keyPath, owner, string.Join(", ", names), download);
     }
 
     /// <summary>Reads and validates the CA in the staging folder.</summary>

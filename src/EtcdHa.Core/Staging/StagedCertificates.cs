@@ -89,6 +89,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     public bool AreValid
         => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(topology, now)).All(leaf => leaf.IsValid);
 
+    /// <summary>Whether some existing files are invalid, and the folder has the CA key to replace them.</summary>
+    public bool CanReplaceInvalid => folder.Ca.ReadPair(topology, now) is { HasKey: true } ca && Findings(ca, Inspect(ca)).Length > 0;
+
     /// <summary>Returns null if a certificate is missing, and throws if one is invalid.</summary>
     /// <param name="imported">The certificates that were just imported. They keep their status, and the others are Unchanged.</param>
     /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>, or the CA is missing or invalid.</exception>
@@ -197,9 +200,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         }
     }
 
-    private EtcdCertificateException NoCaKey(IEnumerable<string> toIssue)
-        => new(EtcdError.CaKeyMissing, folder.CaKeyPath, member.Name,
-            string.Join(", ", toIssue));
+    private EtcdCertificateException NoCaKey(IEnumerable<string> toIssue) => folder.Ca.KeyMissing(topology, member.Name, toIssue);
 
     private Leaf[] Inspect(StagedCa.Pair ca, bool keysMayBeOnHost = true)
     {
@@ -254,19 +255,23 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
 
     private void RefuseFindings(StagedCa.Pair ca, Leaf[] leaves)
     {
+        if (Findings(ca, leaves) is { Length: > 0 } wrong)
+        {
+            var list = new TextBlock(string.Concat(wrong.Select(w => "\n  " + w)));
+            throw new EtcdCertificateException(EtcdError.CertificateSetInvalid, member, folder.CertificatesFolder(member), list);
+        }
+    }
+
+    private string[] Findings(StagedCa.Pair ca, Leaf[] leaves)
+    {
         string? copy = _files.ReadText(folder.CertificatePath(member, KubeadmCertificates.CaName));
-        string[] wrong =
+        return
         [
             .. copy is null || copy == ca.CertificatePem ? Array.Empty<string>()
                 : [$"{KubeadmCertificates.CaCertificateFile}: the certificate differs from the staging folder's CA"],
             .. leaves.Where(leaf => leaf.Findings.Count > 0).Select(leaf =>
                 $"{(leaf.Pem is null ? leaf.Profile.KeyFile : leaf.Profile.CertificateFile)}: {string.Join("; ", leaf.Findings)}"),
         ];
-        if (wrong.Length > 0)
-        {
-            var list = new TextBlock(string.Concat(wrong.Select(w => "\n  " + w)));
-            throw new EtcdCertificateException(EtcdError.CertificateSetInvalid, member, folder.CertificatesFolder(member), list);
-        }
     }
 
     private EtcdCertificateSet Describe(IReadOnlyList<EtcdCertificate> certificates, EtcdChange caCopy) => new()

@@ -83,8 +83,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         string key = folder.CaPath(_names.Target, ".key");
         if (!_files.Exists(key))
         {
-            throw new EtcdCertificateException(
-                EtcdError.CaKeyMissing, key, topology, string.Join(", ", KubeadmCertificates.LeafNames));
+            throw folder.Ca.KeyMissing(topology, topology, KubeadmCertificates.LeafNames, key);
         }
     }
 

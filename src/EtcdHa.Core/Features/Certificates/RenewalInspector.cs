@@ -34,8 +34,7 @@ internal sealed class RenewalInspector(ClusterContext context)
         StagedCa.Pair ca = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
         if (mustSign && !ca.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
         {
-            throw new EtcdCertificateException(
-                EtcdError.CaKeyMissing, _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
+            throw _folder.Ca.KeyMissing(context.Topology, unsigned.Name, names);
         }
 
         var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);

@@ -129,8 +129,8 @@ internal sealed class ClientRenewal(
     private StagedClient Issue(EtcdMember member)
     {
         CertificateProfile profile = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.ApiServerClientName);
-        using IssuingCa issuer = _folder.Ca.Issuer() ?? throw new EtcdCertificateException(
-            EtcdError.CaKeyMissing, _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
+        using IssuingCa issuer = _folder.Ca.Issuer()
+            ?? throw _folder.Ca.KeyMissing(topology, session.HostName, [KubeadmCertificates.ApiServerClientName]);
         DateTimeOffset now = clock.GetUtcNow();
         using PemWithKey issued = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, now, topology.CertificateValidity);
         return new(

@@ -34,7 +34,8 @@ internal static class InstallPreflight
     public static Task RequireSameCaAsync(
         ClusterContext context, PlanRequest request, byte[]? certificate, CancellationToken cancellationToken)
     {
-        PlannedFile ca = new(KubeadmCertificates.CaCertificateFile, certificate);
+        // Without the cast, null would be converted to an empty file.
+        PlannedFile ca = new(KubeadmCertificates.CaCertificateFile, certificate is null ? (ReadOnlyMemory<byte>?)null : certificate);
         return context.OnHostsAsync(
             request.Members,
             async (member, session, token) =>

@@ -77,8 +77,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
             [.. (await renewal.ObserveAsync([old], Certificates, TimeSpan.Zero, cancellationToken)).Where(r => r.Names.Count > 0)];
         if (due.Any(r => r.Source == RenewalSource.Requests))
         {
-            throw new EtcdCertificateException(
-                EtcdError.CaKeyMissing, Context.Staging.CaKeyPath, old.Name, string.Join(", ", Certificates));
+            throw Context.Staging.Ca.KeyMissing(before, old.Name, Certificates);
         }
 
         await renewal.RenewAllAsync(isCheck ? [] : due, _ => { }, cancellationToken);

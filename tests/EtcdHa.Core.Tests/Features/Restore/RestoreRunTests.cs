@@ -164,7 +164,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
         Directory.Delete(Cluster.StagingPath, recursive: true);
 
-        await RequireRefusedAsync("HostCaMismatch", FromSnapshot);
+        await RequireRefusedAsync("HostCaNotStaged", FromSnapshot);
         Assert.False(Directory.Exists(Cluster.StagingPath));
     }
 

@@ -21,6 +21,21 @@ public sealed class StaleStateTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void The_pipeline_creates_no_CA_with_a_topology_from_before_the_installation()
+    {
+        using OperatorFolder colleague = OperatorFolder.Create(clusters.Reset());
+        using OperatorFolder stale = colleague.Copy("-stale");
+        colleague.Succeed("T | Install-EtcdCluster -SkipPreflight");
+
+        Assert.Equal("CaOfExistingCluster", stale.ErrorOf(OperatorFolder.GuideSteps));
+        Assert.Empty(Directory.GetFiles(stale.Path, "*.key", SearchOption.AllDirectories));
+
+        stale.Succeed("Import-EtcdCluster ./etcd.yaml");
+        stale.RefreshAsAdvisedBy("T | Update-EtcdCertificate");
+        Assert.True(File.Exists(stale.Staging + "/pki/etcd/ca.key"));
+    }
+
+    [LabFact]
     public void No_command_undoes_the_restore_of_a_colleague()
     {
         using OperatorFolder stale = OperatorFolder.Build(clusters.Reset());
