@@ -133,7 +133,7 @@ internal static class QuorumRule
         {
             if (missing.Length == 0)
             {
-                const string Remedy = "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.";
+                const string Remedy = "Change fewer members at a time. With one or two members, an outage cannot be avoided.";
                 return Deny(TooFewHealthyMembers, $"{numbers}", Remedy);
             }
 

@@ -167,7 +167,7 @@ internal static class ClusterMeasurement
             && !cancellationToken.IsCancellationRequested)
         {
             string reason = e.InnerException is EtcdConnectionException fault ? fault.Message : e.GetBaseException().Message;
-            throw new EtcdClusterException(e, EtcdError.MetricsUnavailable, member.Name, $"{url}/metrics", reason)
+            throw new EtcdClusterException(e, EtcdError.MetricsUnavailable, member.Name, $"{url}/metrics", reason.TrimEnd('.'))
             {
                 Subject = member,
             };

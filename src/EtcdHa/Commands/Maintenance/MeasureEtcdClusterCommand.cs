@@ -29,7 +29,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Measure the current disk latency</summary>
 /// <code>Measure-EtcdCluster ./etcd.yaml -Duration 10 | Where-Object Metric -eq WalFsync</code>
-/// <para>Measures for ten seconds and returns one row for each member.</para>
+/// <para>Measures for ten seconds, and returns one row for each member that writes to its disk during that time.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Measure, "EtcdCluster")]
 [OutputType(typeof(EtcdMeasurement))]
@@ -54,5 +54,12 @@ public sealed class MeasureEtcdClusterCommand : ClusterCommand
             cluster.Topology, cluster.Members, cluster.Hosts, cluster.Etcd, Duration, cluster.Events.HostFailed,
             TimeProvider.System, cancellationToken);
         cluster.Pipeline.WriteObjects(rows.Select(row => row with { StagingPath = cluster.StagingPath }));
+
+        string idle = string.Join(", ", rows.GroupBy(row => row.Member.Name)
+            .Where(member => member.All(row => row.Metric != EtcdMetric.WalFsync)).Select(member => member.Key));
+        if (idle.Length > 0)
+        {
+            cluster.Pipeline.WriteWarning($"{idle}: the disk latency is unknown, because etcd wrote nothing during the measurement.");
+        }
     }
 }

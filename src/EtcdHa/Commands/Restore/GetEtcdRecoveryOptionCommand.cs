@@ -81,7 +81,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
         if (found.Count == 0)
         {
-            cluster.Pipeline.WriteVerbose($"{cluster.Topology}: all members are healthy.");
+            cluster.Pipeline.WriteHost($"{cluster.Topology}: there is no recovery to offer. Get-EtcdCluster shows its state.", Activity);
         }
     }
 }
