@@ -13476,7 +13476,7 @@
         <maml:title>---------- Example 2: Measure the current disk latency ----------</maml:title>
         <dev:code>Measure-EtcdCluster ./etcd.yaml -Duration 10 | Where-Object Metric -eq WalFsync</dev:code>
         <dev:remarks>
-          <maml:para>Measures for ten seconds and returns one row for each member.</maml:para>
+          <maml:para>Measures for ten seconds, and returns one row for each member that writes to its disk during that time.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -32816,6 +32816,17 @@
           <dev:defaultValue>2m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowQuorumLoss</maml:name>
+          <maml:description>
+            <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a cluster of one or two members does. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
             <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
@@ -32970,6 +32981,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowQuorumLoss</maml:name>
+          <maml:description>
+            <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a cluster of one or two members does. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -33175,6 +33197,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>2m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowQuorumLoss</maml:name>
+        <maml:description>
+          <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a cluster of one or two members does. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>

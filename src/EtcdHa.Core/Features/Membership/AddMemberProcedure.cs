@@ -1,6 +1,8 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Install;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Membership;
 
@@ -13,6 +15,9 @@ internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, 
     /// Whether an interrupted run has already passed the preflight. It is not repeated, because the partly configured host would fail it.
     /// </summary>
     public bool IsResumed { get; init; }
+
+    /// <summary>Whether the staging folder has certificates of a removed member with this name, for another address or CA.</summary>
+    public bool HasOldCertificates { get; init; }
 }
 
 /// <summary>Adds a member to a running cluster.</summary>
@@ -33,10 +38,11 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
                 Preconditions =
                 [
                     joining.RequireSafeJoinAsync,
-                    token => Task.Run(Context.Staging.Certificates(joining.Topology, member, Context.Clock.GetUtcNow()).Missing, token),
-                    state.HasOldData ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
+                    .. state.HasOldCertificates ? [] : (PhaseAction[])[token => Task.Run(CertificatesOf(joining).Missing, token)],
+                    state.HasOldData || state.HasOldCertificates ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
                 ],
             },
+            CertificateReissue.For(Context.With(joining.Topology), [member]).When(state.HasOldCertificates),
             joining.ClearHost("clear-host", isLeaving: false).When(state.HasOldData),
             .. Join(joining, state.IsListed),
             .. Finish(joining, joining.Topology, EtcdMembershipStatus.Joined, bootstrapWarning),
@@ -58,10 +64,14 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
         bool isListed = Listed(added) is not null;
         return new(joining, isListed, !isListed && await joining.HasOldDataAsync(cancellationToken), Context.Facts.Quorum.Members.Count)
         {
+            HasOldCertificates = !isListed && CertificatesOf(joining).CanReplaceInvalid,
             IsResumed = Listed(added) is { HasStarted: true }
                 || (isListed && await joining.IsRecordedAsync(RecordOf(added), cancellationToken)),
         };
     }
+
+    private StagedCertificates CertificatesOf(ClusterMembership joining)
+        => Context.Staging.Certificates(joining.Topology, joining.Member, Context.Clock.GetUtcNow());
 
     private static MemberChangeRecord RecordOf(EtcdMember member) => new(MemberAction.Add, member.Name, member.Address);
 }

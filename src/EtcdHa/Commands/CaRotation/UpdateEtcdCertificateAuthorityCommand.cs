@@ -117,6 +117,13 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
+    /// <summary>
+    /// Restarts a member even if the cluster loses its quorum during the restart, as a cluster of one or two members does. Even with this
+    /// switch, the cmdlet first waits for temporary health problems to clear.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AllowQuorumLoss { get; set; }
+
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
@@ -128,7 +135,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.RotateCa, members) { MayAbandonRotation = AbandonUnfinished };
 
-    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout, MayLoseQuorum = AllowQuorumLoss };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new CaRotationProcedure(
         context,
