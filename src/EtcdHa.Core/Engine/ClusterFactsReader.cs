@@ -227,7 +227,7 @@ internal sealed class ClusterFactsReader(
     {
         Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(facts, parts, cancellationToken);
         Task<InspectedHost[]> explained = Task.WhenAll(facts.Hosts.Select(
-            host => parts.HasFlag(FactParts.Faults) && !facts.IsForeign(host.Member) && !facts.IsHealthy(host.Member)
+            host => parts.HasFlag(FactParts.Faults) && !facts.IsForeign(host.Member) && !facts.IsUpToDate(host.Member)
                 ? _hostReader.ExplainAsync(host, cancellationToken)
                 : Task.FromResult(host)));
         Task<FoundCauses> causes = parts.HasFlag(FactParts.Causes)
@@ -328,6 +328,7 @@ internal sealed class ClusterFactsReader(
         return new(stagingPath)
         {
             Topology = staged,
+            TopologyPath = folder.TopologyPath,
             Record = folder.Record,
             CaPath = folder.CaCertificatePath,
             CaKeyPath = folder.CaKeyPath,

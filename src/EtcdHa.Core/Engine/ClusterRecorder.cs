@@ -122,7 +122,8 @@ internal static class ClusterRecorder
 
     /// <summary>
     /// Saves a new break in the staging folder, if it is writable. The revision catches up by itself, and the break would then vanish
-    /// before the operator has answered it. A break that rests on one of several hosts is not saved, because that host may be wrong.
+    /// before the operator has answered it. A break that rests on the records of one of several hosts is not saved, because that host
+    /// may be wrong. If a member has the lost data itself, the break is saved, so that its repair stays a question.
     /// </summary>
     public static void StageBreak(ClusterFacts facts)
     {
@@ -132,7 +133,7 @@ internal static class ClusterRecorder
             return;
         }
 
-        if (facts.Topology.Members.Count > 1 && !facts.Hosts.All(IsShownWithout))
+        if (facts.Topology.Members.Count > 1 && !facts.Hosts.All(IsShownWithout) && !facts.Topology.Members.Any(facts.HoldsLostData))
         {
             return;
         }

@@ -33,7 +33,7 @@ internal sealed class Advice(ClusterFacts facts)
     public IReadOnlyList<EtcdAction> Actions(IEnumerable<Proposal> proposals) =>
     [
         .. WithReconnect([.. Allowed(proposals.Select(AskDuringDataLoss)).Where(p => !RestsOnTimeout(p))]).Select(WithTimeoutHint)
-            .DistinctBy(p => p.Text).Select(p => p.ToAction(facts.Topology, facts.Staged.Path)),
+            .DistinctBy(p => p.Text).Select(p => p.ToAction(p.Topology ?? facts.Topology, facts.Staged.Path)),
     ];
 
     /// <summary>Returns the commands and the manual task that resolve an error about a member.</summary>
@@ -123,7 +123,8 @@ internal sealed class Advice(ClusterFacts facts)
     // Without the key, the staging folder may still have certificates that an external CA has issued.
     private Proposal WithCaKey(Proposal proposal) => facts.OwnHosts.Any(host => host.AppliedSettings.HasCaKey)
         ? Commands.DownloadCaKey().Preparing(proposal)
-        : proposal.Noting("The new host needs certificates, so first import them or the CA key into the staging folder.");
+        : proposal.Noting("The new host needs certificates, so first import them or the CA key into the staging folder. "
+            + "If the key is lost, see about_EtcdHa_ReplaceHost.");
 
     // Returns the proposal if it would not be refused. If it would be refused only because the workstation's files are out of date,
     // returns the command that updates them. If it is another tool's job, returns that tool's commands. Otherwise, returns null.

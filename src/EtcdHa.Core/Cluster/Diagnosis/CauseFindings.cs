@@ -59,10 +59,18 @@ internal sealed class CauseFindings(Advice advice)
 
     private EtcdMember? MemberNamed(string? name) => Facts.Topology.Members.FirstOrDefault(member => member.Name == name);
 
-    private bool MayStart(EtcdMember member) => MemberNamed(member.Name) is null || HasNeverServed
-        || (!Facts.HoldsLostData(member) && (Facts.HostOf(member) is { Etcd.IsDisplaced: true } || Facts.StatusOf(member).State
+    private bool MayStart(EtcdMember member)
+    {
+        if (MemberNamed(member.Name) is null || HasNeverServed)
+        {
+            return true;
+        }
+
+        bool hasData = Facts.HostOf(member) is { Etcd.IsDisplaced: true } || Facts.StatusOf(member).State
             is EtcdMemberState.Down or EtcdMemberState.Unknown or EtcdMemberState.StartFailed or EtcdMemberState.CatchingUp
-            or EtcdMemberState.NotStarted or EtcdMemberState.Healthy));
+            or EtcdMemberState.NotStarted or EtcdMemberState.Healthy;
+        return hasData && !Facts.HoldsLostData(member) && QuorumFindings.EmptyVoters(Facts).Length == 0;
+    }
 
     private static IEnumerable<HostCause> OfOtherManifests(InspectedHost host) =>
         from path in host.OtherEtcdManifests.Take(5)

@@ -109,7 +109,7 @@ internal static class MemberFindings
                 MemberNotJoined, status.Reason,
                 [
                     .. FixStart(facts, member),
-                    .. facts.CanChange(member) ? Replace(advice, member, null, $"Finish adding {member} to the cluster.")
+                    .. host is not null || facts.AreHostsSkipped ? Replace(advice, member, null, $"Finish adding {member} to the cluster.")
                         : OfUnreachable(advice, member),
                     Unwanted(advice, member),
                 ]),
@@ -269,7 +269,7 @@ internal static class MemberFindings
             advice.Commands.Remove(member) with
             {
                 Description = $"Remove {member} from the cluster, because etcd cannot replace a member while another voter is down. "
-                    + "When the other members are healthy, add it again.",
+                    + "When the other members are healthy, add it again with Add-EtcdMember.",
             },
         ];
     }

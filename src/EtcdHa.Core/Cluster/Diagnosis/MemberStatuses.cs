@@ -34,6 +34,11 @@ internal static class MemberStatuses
                 : status with { State = EtcdMemberState.NotStarted, Reason = "etcd is not installed" };
         }
 
+        if (host is not null && facts.HasStartedEmpty(host) && status.State != EtcdMemberState.DataUnavailable)
+        {
+            return status with { State = EtcdMemberState.DataLost, Reason = "the member has lost its data, and has started again empty" };
+        }
+
         if (status.State == EtcdMemberState.Down && facts.Topology.ManagedBy == EtcdManager.Systemd && host is { IsInstalled: false })
         {
             string unitState = host.StoppedUnit is { } unit ? $", and its systemd unit {unit.Name} is {unit.State}" : "";

@@ -17,6 +17,9 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     /// <summary>The arguments. A value is a string, a list of strings, a <see cref="Placeholder"/>, or true for a switch.</summary>
     public IReadOnlyList<(string Name, object Value)> Arguments { get; init; } = [];
 
+    /// <summary>The topology to pass to the cmdlet; null for the operator's.</summary>
+    public EtcdTopology? Topology { get; init; }
+
     /// <summary>The read-only command that receives the cmdlet's output, with its arguments; null if there is none.</summary>
     public string? PipedTo { get; init; }
 

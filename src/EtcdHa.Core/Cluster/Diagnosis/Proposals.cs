@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
@@ -21,6 +22,9 @@ internal sealed class Proposals(ClusterFacts facts)
     private const string ConfirmsMemberList = "ConfirmMemberList";
     private const string LostMember = "LostMember";
     private const string UpdateClientsCmdlet = "Update-EtcdExternalConfig";
+
+    private static string MoveManifestAside
+        => ShellSteps.Shell($"[ ! -e {MemberSteps.ManifestPath} ] || mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}");
 
     private EtcdTopology Topology => facts.Topology;
 
@@ -80,11 +84,18 @@ internal sealed class Proposals(ClusterFacts facts)
         return !HasCa && facts.OwnHosts.Any(h => h.AppliedSettings.HasCaKey) ? refresh.With("IncludeCaKey", true) : refresh;
     }
 
-    public Proposal DownloadCaKey() => Refresh() with
+    public Proposal DownloadCaKey()
     {
-        Description = "Download the CA key, because a new host needs certificates. Then run Get-EtcdCluster again.",
-        Arguments = [("Refresh", true), ("IncludeCaKey", true)],
-    };
+        // A refresh of the operator's topology would put the old addresses back in place of the new hosts.
+        EtcdTopology? staged = facts.Staged.Topology;
+        bool hasNewHosts = Topology.Path is not null && staged?.Members.Any(member => !Topology.HasMemberAt(member.Address)) == true;
+        return Refresh() with
+        {
+            Description = "Download the CA key, because a new host needs certificates. Then run Get-EtcdCluster again.",
+            Arguments = [("Refresh", true), ("IncludeCaKey", true)],
+            Topology = hasNewHosts ? staged! with { Path = facts.Staged.TopologyPath } : null,
+        };
+    }
 
     /// <summary>Returns the command that replaces a guessed topology.</summary>
     public Proposal ImportFromOtherNode()
@@ -93,11 +104,14 @@ internal sealed class Proposals(ClusterFacts facts)
         {
             Arguments = [("SshTarget", new Placeholder("other node"))],
         };
-        return import.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");
+        return IfOtherMember(import);
     }
 
     public Proposal ConfirmMemberList()
         => Refresh().With(ConfirmsMemberList, true) with { Description = "Confirm the member list, and go on with the present data." };
+
+    public Proposal IfOtherMember(Proposal proposal)
+        => proposal.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");
 
     public Proposal IfNoOtherMember(Proposal proposal)
         => proposal.If(EtcdActionCondition.NoOtherMemberExists, $"the cluster has no node besides {Names(Topology.Members)}");
@@ -178,10 +192,20 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public static Proposal StartKubeletWithoutEtcd(EtcdMember member) => Manual(
         ShellSteps.Step(
-            $"On {member}, start the kubelet without etcd, and then run Get-EtcdCluster again:",
-            $"sh -c '[ ! -e {MemberSteps.ManifestPath} ] || mv {MemberSteps.ManifestPath} {MemberSteps.StoppedManifestPath}'",
+            $"On {member}, start the kubelet without etcd, and then run Get-EtcdCluster again:", MoveManifestAside,
             "systemctl start kubelet"),
         member);
+
+    /// <summary>Stop-EtcdMember is no option, because it needs an answer from etcd, and a majority of the hosts.</summary>
+    public Proposal StopEmptyVoter(InspectedHost host)
+    {
+        string[] commands = Topology.ManagedBy == EtcdManager.Systemd
+            ? [$"systemctl stop {PosixShell.Word(host.Unit?.Name ?? "etcd")}"]
+            : [MoveManifestAside, "timeout 120 " + ShellSteps.Shell("while pgrep -x etcd >/dev/null; do sleep 1; done")];
+        string sentence = $"Before any other member starts, stop etcd on {host.Member}. Without its data, it would help a member that "
+            + $"lacks the latest writes to become the leader. On {host.Member}, run:";
+        return Manual(ShellSteps.Step(sentence, commands), host.Member);
+    }
 
     /// <summary>Returns the command that installs the manifests of members that have their data. Running members restart.</summary>
     public Proposal InstallManifest(params IReadOnlyList<EtcdMember> members)

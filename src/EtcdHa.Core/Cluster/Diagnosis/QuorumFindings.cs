@@ -118,7 +118,9 @@ internal static class QuorumFindings
             yield break;
         }
 
-        IEnumerable<Proposal> recovery = UnfinishedRestore.Of(advice) is { HoldsCluster: true } ? [] : Recovery(advice);
+        IEnumerable<Proposal> recovery = UnfinishedRestore.Of(advice) is { HoldsCluster: true }
+            ? []
+            : [.. EmptyVoters(facts).Select(advice.Commands.StopEmptyVoter), .. Recovery(advice)];
         bool mayHaveQuorum = facts.Quorum.HasQuorum is null && facts.SlowHosts.Count > 0;
         if (!IsLost(facts.Quorum) || mayHaveQuorum)
         {
@@ -129,6 +131,35 @@ internal static class QuorumFindings
         string reached = string.Join(", ", Reached(facts.Quorum).Select(m => m.Name));
         string evidence = facts.Quorum.HasQuorum == false ? "quorum is lost" : $"{reached}: no leader, and no other member is reachable";
         yield return advice.Finding(QuorumLost, Critical, null, evidence, recovery);
+    }
+
+    /// <summary>
+    /// Returns the members without data that must be stopped before another member starts. Such a member votes for any candidate, so it
+    /// can give the quorum to a member that lacks acknowledged writes. Empty if all other members are known to have the same data.
+    /// </summary>
+    public static InspectedHost[] EmptyVoters(ClusterFacts facts)
+    {
+        if (facts.HasQuorum)
+        {
+            return [];
+        }
+
+        long?[] revisions =
+        [
+            .. facts.Members.Where(host => !facts.HasStartedEmpty(host) && host is not { IsDamaged: true, Position: null })
+                .Select(host => host.Position?.Revision),
+            .. facts.Unreachable.Select(_ => (long?)null),
+        ];
+        bool mayDiffer = revisions.Length > 1 && (revisions.Contains(null) || revisions.Distinct().Count() > 1);
+        return mayDiffer ? [.. facts.OwnHosts.Where(MayVote)] : [];
+
+        // An etcd that runs with deleted files still has its data, so a host without files counts only while etcd is down.
+        bool MayVote(InspectedHost host)
+        {
+            bool keepsTryingToJoin = host is { ClusterId: null, Etcd: { HasExited: true, IsKubeletRunning: true } };
+            bool waitsForQuorum = facts.HasStartedEmpty(host) && host.Etcd.MayRun;
+            return (keepsTryingToJoin || waitsForQuorum) && facts.StatusOf(host.Member).State == EtcdMemberState.DataLost;
+        }
     }
 
     private static bool MayBeInstalled(ClusterFacts facts, InspectedHost[] running)
@@ -173,7 +204,7 @@ internal static class QuorumFindings
         Proposal[] reconnect = unreachable.Length > 0 ? [Proposals.Reconnect(unreachable)] : [];
         if (!QuorumRule.IsMajority(intact.Length, voters.Length))
         {
-            return [.. reconnect, .. RestoreAdvice.Of(advice)];
+            return [.. reconnect, .. IfMemberListIsCurrent(advice, RestoreAdvice.Of(advice))];
         }
 
         // The cluster may be healthy, and only this computer may be unable to reach it.
@@ -191,6 +222,21 @@ internal static class QuorumFindings
             .. RestoreAdvice.Of(advice).Where(p => p.Cmdlet != Proposals.ImportCmdlet).Select(
                 p => p.If(EtcdActionCondition.ProblemPersists, RestoreAdvice.CannotRegainQuorum)),
         ];
+    }
+
+    // A member that was down keeps an old member list. The cluster may still have a quorum on nodes that have joined since.
+    private static IEnumerable<Proposal> IfMemberListIsCurrent(Advice advice, IEnumerable<Proposal> restores)
+    {
+        ClusterFacts facts = advice.Facts;
+        EtcdMember[] left = [.. facts.Hosts.Where(host => host.HasLeftControlPlane).Select(host => host.Member)];
+        if (left.Length == 0 || facts.Topology.IsMemberListGuessed || facts.HasLeftOldMembers)
+        {
+            return restores;
+        }
+
+        Proposal import = Proposals.Manual("Import the cluster from one of them into a new folder, and run Get-EtcdCluster there.")
+            .Noting($"The member list may be outdated, because it still has {Proposals.Names(left)}, which left the control plane.");
+        return [advice.Commands.IfOtherMember(import), .. restores.Select(advice.Commands.IfNoOtherMember)];
     }
 
     // Returns the commands that start the members, in the order in which they must run. Install-EtcdCluster comes last, because it waits

@@ -41,7 +41,8 @@ internal static class RestoreAdvice
     }
 
     /// <summary>Returns the hosts whose data can be the source of a restore.</summary>
-    public static IEnumerable<InspectedHost> Survivors(ClusterFacts facts) => facts.OwnHosts.Where(facts.HasOwnData);
+    public static IEnumerable<InspectedHost> Survivors(ClusterFacts facts)
+        => facts.OwnHosts.Where(host => facts.HasOwnData(host) && !facts.HasStartedEmpty(host));
 
     /// <summary>Returns what the operator must do about the refusal of a restore; null if there is none, or no such task.</summary>
     public static string? Preparation(EtcdHaException? refusal)

@@ -209,8 +209,8 @@ internal sealed partial record ClusterFacts
         };
     }
 
-    /// <summary>Returns the revision in the database of an unhealthy member; null if it is unknown.</summary>
-    public KnownRevision? RevisionOf(InspectedHost host) => host.Position is { } position && !IsHealthy(host.Member)
+    /// <summary>Returns the revision in the database of a member that is not up to date; null if it is unknown.</summary>
+    public KnownRevision? RevisionOf(InspectedHost host) => host.Position is { } position && !IsUpToDate(host.Member)
         ? new(position.Revision, $"the data of {host.Member}", TimelineOf(host)) { HasUidKey = host.HasUidKey, IsFromCluster = true }
         : null;
 
@@ -250,6 +250,23 @@ internal sealed partial record ClusterFacts
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);
+
+    /// <summary>Checks whether a member gets the cluster's writes. A learner passes its health check even without a quorum.</summary>
+    public bool IsUpToDate(EtcdMember member) => IsHealthy(member) && (HasQuorum || View.Find(member) is { IsLearner: false });
+
+    /// <summary>
+    /// Checks whether a member has bootstrapped again without its data, and waits for a quorum. Its database is that of a new member,
+    /// although another member's database shows that it has served clients.
+    /// </summary>
+    public bool HasStartedEmpty(InspectedHost host)
+    {
+        bool isNew = host is { IsDamaged: false, Position: { Revision: <= KnownRevision.Empty } position }
+            && position.Index <= (ulong)Topology.Members.Count;
+        return isNew && !HasQuorum && Members.Any(other => other.Position?.Revision > KnownRevision.Empty && HasSeenItServe(other));
+
+        bool HasSeenItServe(InspectedHost other)
+            => other.StoredMembers?.Current.Any(entry => entry.Id == host.MemberId && entry.ClientUrls.Count > 0) == true;
+    }
 
     /// <summary>Checks whether all voters except the given member are healthy.</summary>
     public bool AreOthersHealthy(EtcdMember member)

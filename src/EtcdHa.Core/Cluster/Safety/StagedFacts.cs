@@ -20,6 +20,8 @@ internal sealed record StagedFacts(string Path)
 
     public bool HasCaKey { get; init; }
 
+    public string TopologyPath { get; init; } = "";
+
     public string CaPath { get; init; } = "";
 
     public string CaKeyPath { get; init; } = "";

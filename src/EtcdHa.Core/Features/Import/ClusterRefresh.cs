@@ -255,7 +255,10 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             ?? candidates.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
             ?? Survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && IsConfiguredAsEntry(h) && TrustsClusterCa(h));
 
-        bool IsConfiguredAsEntry(ObservedHost host) => (host.ClusterId ?? id) == id && (host.Name ?? host.Config?.NodeName) == entry.Name;
+        // During a restore, a host has the cluster's data, but may have no file that names its member.
+        bool IsConfiguredAsEntry(ObservedHost host) => (host.Name ?? host.Config?.NodeName) is { } name
+            ? name == entry.Name && (host.ClusterId ?? id) == id
+            : host.ClusterId == id;
 
         bool TrustsClusterCa(ObservedHost host) => witnesses.Any(witness => host.Trusts(witness.Ca));
     }

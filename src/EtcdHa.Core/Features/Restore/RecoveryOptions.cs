@@ -28,6 +28,7 @@ internal static class RecoveryOptions
     private static EtcdRecoveryOption Of(ClusterFacts facts, EtcdAction action)
     {
         EtcdMember[] members = [.. facts.Topology.Members.Where(m => action.Members.Contains(m.Name))];
+        bool stopsEmptyVoter = members is [var only] && QuorumFindings.EmptyVoters(facts).Any(host => host.Member == only);
         EtcdRecoveryOption option = OfMembers(facts, members) with
         {
             Method = action.Cmdlet switch
@@ -36,6 +37,7 @@ internal static class RecoveryOptions
                     => members.Length > 0 ? EtcdRecoveryMethod.RestoreFromMember : EtcdRecoveryMethod.RestoreFromSnapshot,
                 Proposals.RepairCmdlet or Proposals.UninstallCmdlet => EtcdRecoveryMethod.Repair,
                 "Stop-EtcdMember" => EtcdRecoveryMethod.Stop,
+                "" when stopsEmptyVoter => EtcdRecoveryMethod.Stop,
                 _ => EtcdRecoveryMethod.Start,
             },
             Description = action.Description,

@@ -40,6 +40,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         return action.Cmdlet switch
         {
             "" when Says(action, "/restore/mark") => EndRestore(action),
+            "" when Says(action, "Before any other member starts") => StopEmptyVoter(Indexes(action.Members)),
             "" when model.IsStacked && Says(action, "sudo ") => OnNodes(action),
             "" when model.IsStacked && Says(action, "-Address") => RestoreOnNewHosts(),
             "" => Manual(finding, action, hostsReturn),
@@ -122,6 +123,12 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         return model.Live == Data.Own
             ? model.With(members, h => h with { Role = Role.Removed })
             : model.With(members, h => new(h.Role, Data.Empty, Pod.NoManifest));
+    }
+
+    private ModelCluster StopEmptyVoter(int[] members)
+    {
+        Require(members.All(i => model.Hosts[i] is { IsUsable: true, Data: Data.Empty }), "a member with data is stopped");
+        return model.With(members, h => h with { Pod = Pod.Stopped });
     }
 
     // No guard checks these commands. They do what they say, whatever the state of the cluster.

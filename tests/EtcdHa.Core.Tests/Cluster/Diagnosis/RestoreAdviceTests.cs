@@ -1,6 +1,8 @@
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Tests.Documents.Pki;
@@ -77,6 +79,55 @@ public sealed class RestoreAdviceTests
         EtcdAction restore = Assert.Single(Steps(facts), step => step.Parameters.ContainsKey("FromMember"));
 
         Assert.Equal(!isReadable, restore.DataLoss.Contains("all data", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(11, true)]
+    [InlineData(21, false)]
+    public void A_member_that_has_started_empty_is_stopped_first_unless_the_others_have_the_same_data(long revision, bool isStopped)
+    {
+        StoredMembers stored = new([new("1", "infra0") { ClientUrls = ["https://10.0.0.6:2379"] }], []);
+        ClusterFacts facts = ModelFacts.Of(new([Up, Exited, Exited]), host => host.Member.Name switch
+        {
+            "infra0" => host with { Position = new(0, 3, 1) },
+            "infra1" => host with { Position = new(revision, 30, 2), StoredMembers = stored },
+            _ => host with { Position = new(21, 40, 2), StoredMembers = stored },
+        });
+
+        IReadOnlyList<EtcdAction> steps = Steps(facts);
+
+        Assert.Equal(EtcdMemberState.DataLost, facts.StatusOf(facts.Topology.Members[0]).State);
+        Assert.Equal(isStopped ? ["infra0"] : ["infra1", "infra2"], steps[0].Members);
+        Assert.Equal(isStopped ? "" : "Start-EtcdMember", steps[0].Cmdlet);
+        Assert.DoesNotContain(steps, step => step.Parameters.GetValueOrDefault("FromMember") is "infra0");
+    }
+
+    [Fact]
+    public void A_running_learner_with_the_newest_data_is_the_first_source()
+    {
+        ClusterFacts facts = ModelFacts.Of(
+            new([Wiped, Wiped, Exited, Up with { Role = Role.Learner }]),
+            host => host.Member.Name == "infra3" ? host with { Position = new(210, 1, 1) } : host);
+        EtcdQuorumMember[] entries =
+            [.. facts.Quorum.Members.Select(m => m.IsLearner ? m with { Health = m.Health! with { Healthy = true } } : m)];
+
+        EtcdAction restore = Steps(facts.With(facts.View with { Quorum = facts.Quorum with { Members = entries } }))[0];
+
+        Assert.Equal("infra3", restore.Parameters["FromMember"]);
+        Wording.Mentions(restore.DataLoss, "210");
+    }
+
+    [Fact]
+    public void A_restore_asks_about_other_nodes_if_a_listed_node_has_left_the_control_plane()
+    {
+        ClusterFacts facts = ModelFacts.Of(
+            new ModelCluster([Wiped, Wiped, Up]).Stacked(), host => host with { HasLeftControlPlane = host.Member.Name == "infra0" });
+
+        IReadOnlyList<EtcdAction> steps = Steps(facts);
+
+        Assert.Equal(EtcdActionCondition.OtherMemberExists, steps[0].Condition);
+        Assert.All(steps.Skip(1), step => Assert.True(step.Condition.HasFlag(EtcdActionCondition.NoOtherMemberExists)));
+        Assert.Equal("Restore-EtcdCluster", steps[1].Cmdlet);
     }
 
     [Fact]

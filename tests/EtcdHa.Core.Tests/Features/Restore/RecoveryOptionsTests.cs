@@ -41,8 +41,9 @@ public sealed class RecoveryOptionsTests
     {
         IReadOnlyList<EtcdRecoveryOption> found = Options(ModelFacts.Of(new([ModelHost.Healthy, Wiped, PoweredOff])));
 
-        Assert.Equal((EtcdRecoveryMethod.Start, "infra2"), (found[0].Method, found[0].Source));
-        Assert.EndsWith("-FromMember infra0 -ClusterName prod -LostMember infra2", found[1].Command, StringComparison.Ordinal);
+        Assert.Equal(
+            [(EtcdRecoveryMethod.Stop, "infra1"), (EtcdRecoveryMethod.Start, "infra2")], found.Take(2).Select(o => (o.Method, o.Source)));
+        Assert.EndsWith("-FromMember infra0 -ClusterName prod -LostMember infra2", found[2].Command, StringComparison.Ordinal);
     }
 
     [Fact]
