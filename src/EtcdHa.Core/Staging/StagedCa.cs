@@ -54,9 +54,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// <exception cref="EtcdCertificateException"><c>CaOfExistingCluster</c>: the cluster exists, and the folder has no CA.</exception>
     public void RequireCaOfExistingCluster(EtcdTopology topology)
     {
-        // If the file is from before the installation, only the UID remains of what an earlier step has found on the hosts.
-        bool exists = topology.ClusterId is not null || topology.ClusterUid is not null;
-        if (exists && !_files.Exists(_certificatePath) && !_files.Exists(_keyPath))
+        if (topology.ClusterId is not null && !_files.Exists(_certificatePath) && !_files.Exists(_keyPath))
         {
             string includeKey = topology.Members.Any(topology.HoldsCaKey) ? "-IncludeCaKey" : "";
             string import = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster", includeKey);

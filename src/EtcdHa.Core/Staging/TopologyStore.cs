@@ -110,7 +110,10 @@ internal static class TopologyStore
         bool IsIdConfirmedByStagedCopy()
             => topology.ClusterId is not null
                 && TopologyFiles.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId == topology.ClusterId;
-        if (file.ClusterId == topology.ClusterId || IsIdConfirmedByStagedCopy())
+
+        // The file is from before the installation, and an earlier step of the pipeline has found the cluster on the hosts.
+        bool isIdFromHosts = file.ClusterId is null && IsTokenPending(topology);
+        if (file.ClusterId == topology.ClusterId || isIdFromHosts || IsIdConfirmedByStagedCopy())
         {
             return topology;
         }
