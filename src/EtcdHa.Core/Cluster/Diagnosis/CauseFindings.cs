@@ -66,10 +66,10 @@ internal sealed class CauseFindings(Advice advice)
             return true;
         }
 
-        bool hasData = Facts.HostOf(member) is { Etcd.IsDisplaced: true } || Facts.StatusOf(member).State
+        bool isStartable = Facts.HostOf(member) is { Etcd.IsDisplaced: true } || Facts.StatusOf(member).State
             is EtcdMemberState.Down or EtcdMemberState.Unknown or EtcdMemberState.StartFailed or EtcdMemberState.CatchingUp
             or EtcdMemberState.NotStarted or EtcdMemberState.Healthy;
-        return hasData && !Facts.HoldsLostData(member) && QuorumFindings.EmptyVoters(Facts).Length == 0;
+        return isStartable && !Facts.HoldsLostData(member) && QuorumFindings.EmptyVoters(Facts).Length == 0;
     }
 
     private static IEnumerable<HostCause> OfOtherManifests(InspectedHost host) =>

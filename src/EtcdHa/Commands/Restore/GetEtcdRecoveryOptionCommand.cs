@@ -81,7 +81,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 
         if (found.Count == 0)
         {
-            cluster.Pipeline.WriteHost($"{cluster.Topology}: there is no recovery to offer. Get-EtcdCluster shows its state.", Activity);
+            cluster.Pipeline.WriteHost($"{cluster.Topology}: no recovery option applies. Get-EtcdCluster shows the state.", Activity);
         }
     }
 }
