@@ -112,7 +112,7 @@ internal static class TopologyStore
                 && TopologyFiles.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId == topology.ClusterId;
 
         // The file is from before the installation, and an earlier step of the pipeline has found the cluster on the hosts.
-        bool isIdFromHosts = file.ClusterId is null && IsTokenPending(topology);
+        bool isIdFromHosts = file.ClusterId is null && file.InitialClusterToken == topology.InitialClusterToken;
         if (file.ClusterId == topology.ClusterId || isIdFromHosts || IsIdConfirmedByStagedCopy())
         {
             return topology;

@@ -61,6 +61,15 @@ public sealed class ResultArgumentTests : CommandTest
     }
 
     [Fact]
+    public void A_file_from_before_the_installation_does_not_hide_the_cluster_ID_of_an_earlier_step()
+    {
+        Run(Topology + " | Export-EtcdTopology ./etcd.yaml");
+        Run("$found = Import-EtcdTopology ./etcd.yaml; $found.ClusterId = '1809817223fe6c3d'");
+
+        Refusal("$found | New-EtcdKubeadmConfig | New-EtcdCertificateSet", "CaOfExistingCluster", "NewEtcdCertificateSet");
+    }
+
+    [Fact]
     public void No_token_is_generated_for_a_cluster_that_already_exists()
     {
         Folder.Write(
