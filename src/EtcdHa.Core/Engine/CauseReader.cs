@@ -12,16 +12,18 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
     // etcd allows few learners, but whoever can change the member list could name any number of hosts.
     private const int MaxJoining = 2;
 
-    /// <summary>Runs nothing on a healthy cluster, unless it is stacked.</summary>
+    /// <summary>Runs nothing on a healthy cluster, unless it is stacked, or only some of its members answer directly.</summary>
     /// <param name="loginTime">How long to wait for the host of a member that the topology lacks.</param>
     public async Task<FoundCauses> ReadAsync(TimeSpan loginTime, CancellationToken cancellationToken)
     {
         EtcdMember[] own = [.. facts.OwnHosts.Select(host => host.Member)];
         EtcdMember[] joining = [.. facts.Quorum.Members.Select(Joining).OfType<EtcdMember>().Take(MaxJoining)];
         string?[] failures = await Task.WhenAll(joining.Select(LogInAsync));
+        EtcdMember[] tunneled = [.. own.Where(AnswersOnlyThroughSsh)];
         EtcdMember[] suspects =
         [
             .. own.Where(member => !facts.IsHealthy(member) && facts.HostOf(member)!.Etcd.Stopped is null),
+            .. tunneled,
             .. joining.Where((_, i) => failures[i] is null),
         ];
         FoundCauses found = suspects.Length == 0 && HostKind.Of(facts.Topology) != HostKind.KubernetesNode
@@ -29,7 +31,14 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
             : await new CauseSearch(facts.Topology, hosts, clock).RunAsync(suspects, [.. own.Except(suspects)], cancellationToken);
         IEnumerable<KeyValuePair<string, string>> unreached = joining.Zip(failures).Where(pair => pair.Second is not null)
             .Select(pair => KeyValuePair.Create(pair.First.Address, pair.Second!));
-        return found with { Failures = found.Failures.UnionBy(unreached, failure => failure.Key).ToDictionary() };
+        return found with
+        {
+            // A healthy member was examined only for its ports.
+            Causes =
+                [.. found.Causes.Where(cause => cause.Id == EtcdFindingId.PortBlocked || !tunneled.Any(m => cause.Stops.Contains(m.Name)))],
+            Examinations = [.. found.Examinations.Where(examination => !tunneled.Contains(examination.Member))],
+            Failures = found.Failures.UnionBy(unreached, failure => failure.Key).ToDictionary(),
+        };
 
         async Task<string?> LogInAsync(EtcdMember member)
         {
@@ -38,6 +47,10 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
             return await FactLimits.OrAsync(OpenAsync(member, limit.Token), error => FactLimits.Describe(error, loginTime));
         }
     }
+
+    // If the other members answer directly, the host's own firewall may be closed, also to the API servers.
+    private bool AnswersOnlyThroughSsh(EtcdMember member) => facts.IsHealthy(member) && facts.View.Find(member)!.Health?.From is not null
+        && facts.Health.Any(other => other is { Healthy: true, From: null });
 
     private async Task<string?> OpenAsync(EtcdMember member, CancellationToken cancellationToken)
     {
