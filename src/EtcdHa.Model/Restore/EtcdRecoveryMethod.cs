@@ -6,7 +6,7 @@ public enum EtcdRecoveryMethod
     /// <summary>Start the members' hosts, kubelets and etcd processes again, if their data may still be intact.</summary>
     Start,
 
-    /// <summary>Stop a member whose data is unavailable or lost, so that its disk can be mounted again, or so that it cannot vote.</summary>
+    /// <summary>Stop a member whose data is unavailable or lost, so that it cannot vote, or its disk can be mounted again.</summary>
     Stop,
 
     /// <summary>Replace a member's data with a copy from the healthy members: <c>Repair-EtcdMember</c>.</summary>

@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host;
