@@ -16,7 +16,7 @@ internal sealed class Runner
 
     private readonly ConcurrentQueue<Failure> _failures = [];
     private readonly ConcurrentQueue<object> _details = [];
-    private readonly ConcurrentDictionary<string, int> _warnings = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _warnings = new(StringComparer.Ordinal);
     private readonly ClusterContext _context;
 
     private EtcdPhase[] _phases = [];
@@ -38,7 +38,7 @@ internal sealed class Runner
             // Show each warning once, because the inspections before and after the lock can produce the same one.
             Warning = text =>
             {
-                if (_warnings.TryAdd(text, _warnings.Count))
+                if (_warnings.TryAdd(text, true))
                 {
                     context.Events.Warning(text);
                 }
@@ -96,7 +96,7 @@ internal sealed class Runner
             return EtcdRunOutcome.Refused;
         }
 
-        PlanPrompt prompt = PlanPrompt.Of(shown, _context, [.. _warnings.OrderBy(w => w.Value).Select(w => w.Key)]);
+        PlanPrompt prompt = PlanPrompt.Of(shown, _context, [.. _warnings.Keys]);
         if (!await _context.Run.Timer.AskAsync(() => confirm(prompt)))
         {
             return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;

@@ -31,6 +31,8 @@ internal sealed class CauseFindings(Advice advice)
 
     private string[] Explained => field ??= [.. Causes.SelectMany(cause => cause.Stops).Distinct()];
 
+    private InspectedHost[] EmptyVoters => field ??= QuorumFindings.EmptyVoters(Facts);
+
     // An import records the ID of a cluster in which only one member has ever run. That cluster has no data to lose.
     private bool HasNeverServed => !Facts.HasQuorum && !Facts.Unreachable.Any() && !(Facts.History.Highest > KnownRevision.Empty)
         && Facts.OwnHosts.All(host => host.ClusterId is null || host.Position?.Index <= (ulong)Facts.Topology.Members.Count)
@@ -69,7 +71,7 @@ internal sealed class CauseFindings(Advice advice)
         bool isStartable = Facts.HostOf(member) is { Etcd.IsDisplaced: true } || Facts.StatusOf(member).State
             is EtcdMemberState.Down or EtcdMemberState.Unknown or EtcdMemberState.StartFailed or EtcdMemberState.CatchingUp
             or EtcdMemberState.NotStarted or EtcdMemberState.Healthy;
-        return isStartable && !Facts.HoldsLostData(member) && QuorumFindings.EmptyVoters(Facts).Length == 0;
+        return isStartable && !Facts.HoldsLostData(member) && EmptyVoters.Length == 0;
     }
 
     private static IEnumerable<HostCause> OfOtherManifests(InspectedHost host) =>
