@@ -64,11 +64,16 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     /// <summary>Returns the error <c>CaKeyMissing</c>.</summary>
     /// <param name="owner">The member, host or cluster that needs the certificates.</param>
-    /// <param name="keyPath">Null for the key of the current CA.</param>
+    /// <param name="keyPath">The key that an unfinished CA rotation needs, which no import downloads; null for the current CA.</param>
     public EtcdCertificateException KeyMissing(EtcdTopology topology, object owner, IEnumerable<string> names, string? keyPath = null)
     {
-        string download = CommandText.Refresh(topology, folder.Path) + " -IncludeCaKey";
-        return new(EtcdError.CaKeyMissing, keyPath ?? _keyPath, owner, string.Join(", ", names), download);
+        // A refresh of the operator's topology would overwrite the edits that the certificates are needed for.
+        string download = _files.Exists(folder.TopologyPath)
+            ? $"Import-EtcdTopology {CommandText.Quote(folder.TopologyPath)} | "
+                + $"Import-EtcdCluster -Refresh -StagingPath {CommandText.Quote(folder.Path)}"
+            : CommandText.Refresh(topology, folder.Path);
+        string hint = keyPath is null ? $" If a host has the key, download it with: {download} -IncludeCaKey" : "";
+        return new(EtcdError.CaKeyMissing, keyPath ?? _keyPath, owner, string.Join(", ", names), hint);
     }
 
     /// <summary>Reads and validates the CA in the staging folder.</summary>

@@ -165,6 +165,17 @@ public sealed class CertificateSetTests : IAsyncLifetime
         Assert.False(Directory.Exists(_temporary["staging/infra0"]));
     }
 
+    [Fact]
+    public void The_advised_download_of_the_CA_key_does_not_overwrite_the_topology_file()
+    {
+        TopologyStore.WriteStaged(_topology, _staging.Path);
+
+        string action = _staging.Ca.KeyMissing(_topology with { Path = _temporary["etcd.yaml"] }, Infra0, []).RecommendedAction;
+
+        Assert.Contains($"with: Import-EtcdTopology '{_staging.TopologyPath}' | Import-EtcdCluster", action, StringComparison.Ordinal);
+        Assert.DoesNotContain("etcd.yaml", action, StringComparison.Ordinal);
+    }
+
     // Case 11.
     [Fact]
     public async Task Without_a_CA_no_certificate_is_issued()

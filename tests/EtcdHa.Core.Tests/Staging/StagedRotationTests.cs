@@ -125,7 +125,9 @@ public sealed class StagedRotationTests : IDisposable
         _rotation.Enter(EtcdCaRotationPhase.TrustBoth, _topology);
         string key = File.ReadAllText(_staging.CaPath("etcd/new-ca", ".key"));
         _staging.RemoveKeys(keepCaKey: false);
-        Assert.Equal("CaKeyMissing", Assert.Throws<EtcdCertificateException>(() => _rotation.RequireKey(_topology)).ErrorId);
+        EtcdCertificateException error = Assert.Throws<EtcdCertificateException>(() => _rotation.RequireKey(_topology));
+        Assert.Equal("CaKeyMissing", error.ErrorId);
+        Assert.DoesNotContain("-IncludeCaKey", error.RecommendedAction, StringComparison.Ordinal);
 
         File.WriteAllText(_staging.CaKeyPath, key);
         _rotation.RequireKey(_topology);
