@@ -14,7 +14,7 @@ The lab requires Debian and root. It installs its other dependencies from the ma
 Build     Builds the solution with the analyzers. You can then import ./EtcdHa.psd1.
 Unit      Runs the unit tests. They need neither root nor a network, and run on any operating system.
 Test      Runs the unit tests, the core Pester tests, and the life of one cluster on the lab. Without the lab, runs the demonstration.
-CI        Runs Test, the integration tests, a cluster on real Kubernetes, four kills, fixed sequences, and Format. Needs the lab.
+CI        Runs Test, the integration tests, a cluster on real Kubernetes, four kills, fixed sequences, and the analyzers. Needs the lab.
 Soak      Runs all other tests. Needs the lab.
           The test tasks build first, write logs and junit.xml to output/test-results, and end with "N passed, N failed, N skipped".
 Approve   Updates the approved texts, the golden files and the recorded output of the runbooks. Review the diff afterwards.
@@ -68,7 +68,6 @@ $results = "$root/output/test-results"
 $pester = "$root/output/pester/6.2.0"
 # The command that starts this PowerShell. The .NET tool has no executable, so it is started through dotnet.
 $pwsh = if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { 'dotnet', 'exec', "$PSHOME/pwsh.dll" } else { , [Environment]::ProcessPath }
-$format = 'dotnet', 'format', "$root/EtcdHa.sln", '--verify-no-changes', '--no-restore'
 if ($KubernetesPath) { $env:ETCDHA_LAB_KUBERNETES = $PSCmdlet.GetUnresolvedProviderPathFromPSPath($KubernetesPath) }
 Import-Module "$root/tests/TestRunner.psm1" -Force
 
@@ -105,7 +104,7 @@ function Invoke-Step {
     }
 }
 
-# The analyzers take half of the build time, so only Build and Format run them.
+# The analyzers take half of the build time, so only Build and CI run them.
 function New-BuildStep {
     param([string] $Project = 'EtcdHa.sln', [switch] $Analyze)
     New-Step build ('dotnet', 'build', "$root/$Project", '-c', 'Release', '-nologo', '-nodeReuse:false', "-p:RunAnalyzers=$Analyze")
@@ -153,7 +152,7 @@ function Invoke-Part {
     $labs = @(if ('lab' -in $needs -and -not $obstacle) { 1..($Task -eq 'Test' ? 1 : 2) | ForEach-Object { "etcdha-test$_" } })
     try {
         Invoke-Step @(
-            New-BuildStep
+            New-BuildStep -Analyze:('analyzers' -in $needs)
             $labs | ForEach-Object { New-LabStep $_ -HostCount 5 }
             $needs | ForEach-Object { New-DownloadStep $_ }
         )
@@ -335,7 +334,7 @@ switch ($Task) {
     'Mutation' { Invoke-Mutation }
     'Package' { Invoke-Package }
     'Docs' { Invoke-Docs }
-    'Format' { Invoke-Step (New-BuildStep); Invoke-Step (New-Step format $format) }
+    'Format' { Invoke-Step (New-BuildStep); Invoke-Step (New-Step format ('dotnet', 'format', "$root/EtcdHa.sln", '--verify-no-changes', '--no-restore')) }
     'Lab' { Invoke-Lab }
     'LabDown' { Invoke-Program $lab down }
     'Benchmark' { Invoke-Benchmark }

@@ -123,7 +123,11 @@ $tiers = @{
         integration   = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
         kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob kubernetes ($integration + '-class', '*.RealKubernetesTests') } }
         kills         = @{ Needs = 'lab'; Jobs = { New-LabJob kills ($integration + '-class', '*.InterruptionTests') } }
-        format        = @{ Jobs = { New-Step format $format } }
+        # The build checks the code style and runs the analyzers. "dotnet format" would compile everything again to do the same.
+        format        = @{
+            Needs = 'analyzers'
+            Jobs  = { New-Step format ('dotnet', 'format', 'whitespace', $root, '--folder', '--verify-no-changes') }
+        }
 
         # This part also takes any other lab test that is marked [Integration].
         sequences     = @{

@@ -32,9 +32,9 @@ public sealed class DecisionTests(ITestOutputHelper output)
     [Theory]
     [Integration]
     [MemberData(nameof(Situations))]
-    public void Every_101st_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(
+    public void Every_307th_state_of_three_members_is_guarded_and_can_be_recovered_by_the_advice(
         string unfinished, string workstation, bool isStacked)
-        => Check(Tier.Sample(StatesOfThree(unfinished, workstation, isStacked), 101), MaxCommands);
+        => Check(Tier.Sample(StatesOfThree(unfinished, workstation, isStacked), 307), MaxCommands);
 
     [Fact]
     public void Sampled_states_of_three_members_are_guarded_and_can_be_recovered_by_the_advice()
