@@ -30,7 +30,8 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
     protected override ProcedurePlan Plan(MigrationState state)
     {
         EtcdMember[] unlisted = [.. Topologies.New.Where(member => !state.IsListed(member))];
-        var request = new PlanRequest(Topologies.Combined, unlisted, Context.StagingPath, Install);
+        // The new hosts are checked as dedicated hosts, whatever runs the old members.
+        var request = new PlanRequest(Topologies.Combined with { ManagedBy = EtcdManager.EtcdHa }, unlisted, Context.StagingPath, Install);
         string summary = $"Move {Context.Topology} from {string.Join(", ", Topologies.Old)} to {string.Join(", ", Topologies.New)}";
         return new(summary + (KeepsOldMembers ? ", and keep the old members for now" : "") + ControlPlane.OutageNotice,
         [
