@@ -2,9 +2,12 @@ using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Host.BackupTimer;
+using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
@@ -205,6 +208,28 @@ public sealed class DataLossFindingTests
         Assert.Equal(
             ["Restore-EtcdCluster", "Repair-EtcdMember"], steps.Select(step => step.Cmdlet).Where(name => name.Length > 0).Distinct());
         Assert.NotEmpty(steps.Single(step => step.Cmdlet == "Repair-EtcdMember").DataLoss);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_break_that_only_one_host_shows_is_saved_if_its_member_has_the_lost_data(bool hasLostData)
+    {
+        using var temporary = new TemporaryFolder();
+        var staging = new StagingFolder(temporary["staging"]);
+        ClusterFacts facts = Emptied(ModelFacts.Of(new([hasLostData ? Up with { Pod = Pod.Exited } : Up, Up, Up])), 3);
+        TopologyStore.WriteStaged(facts.Topology, staging.Path);
+        facts = facts with
+        {
+            Hosts = [facts.Hosts[0], .. facts.Hosts.Skip(1).Select(host => host with { Records = [] })],
+            Snapshots = [],
+            Staged = facts.Staged with { Path = staging.Path, Record = null },
+        };
+        Assert.NotNull(facts.Break);
+
+        ClusterRecorder.StageBreak(facts);
+
+        Assert.Equal(hasLostData, File.Exists(staging.RecordPath));
     }
 
     [Fact]
