@@ -46,7 +46,7 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
         });
 
         ErrorRecord refused = Assert.Single(session.Run("$topology | Update-EtcdCertificate -StagingPath $staging").Errors);
-        Assert.Contains("Get-EtcdCluster", refused.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains("Update-EtcdCertificateAuthority", refused.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
         EtcdClusterStatus status = session.Run("$topology | Get-EtcdCluster -StagingPath $staging").As<EtcdClusterStatus>().Single();
         Assert.Contains(status.NextSteps, step => step.Cmdlet == "Update-EtcdCertificateAuthority");
         ScriptResult result = session

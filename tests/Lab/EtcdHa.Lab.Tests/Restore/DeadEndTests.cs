@@ -6,6 +6,8 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class DeadEndTests(OwnClusters clusters)
 {
+    private const string DamageDatabase = "dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=32 conv=notrunc";
+
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 
     // https://github.com/kubernetes/kubeadm/issues/2641
@@ -28,7 +30,7 @@ public sealed class DeadEndTests(OwnClusters clusters)
     public void Members_that_all_panic_on_their_data_are_restored_from_the_backup()
     {
         using OperatorFolder folder = BuildWithBackup();
-        MemberData.WhileStopped(Hosts, "dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=32 conv=notrunc");
+        MemberData.WhileStopped(Hosts, DamageDatabase);
 
         FollowAdvice(folder, status => status.Findings.Count(f => f.Id == EtcdFindingId.MemberDataLost) == Hosts.Count);
     }
@@ -56,7 +58,8 @@ public sealed class DeadEndTests(OwnClusters clusters)
         string oldCa = Hosts[2].Root("cat /etc/kubernetes/pki/etcd/ca.crt");
         folder.Succeed("T | Update-EtcdCertificateAuthority -Phase TrustBoth");
         Hosts[2].Write("/etc/kubernetes/pki/etcd/ca.crt", oldCa + "\n");
-        MemberData.LoseData(Hosts[2]);
+        // A leader whose data was deleted would rejoin by itself before the repair.
+        MemberData.WhileStopped([Hosts[2]], DamageDatabase);
 
         folder.Succeed("T | Repair-EtcdMember -Member infra2");
 

@@ -84,6 +84,7 @@ public sealed class StackedRunbookTests : IDisposable
         string serial = First.Root(Serial);
         First.Root(string.Join('\n', CommandsInRefusalOf("Update-EtcdCertificate ./etcd.yaml")));
         Assert.NotEqual(serial, First.Root(Serial));
+        First.Root($"until curl -fsk https://{First.Address}:6443/readyz; do sleep 1; done", timeoutSec: 300);
 
         // Prometheus needs etcd's metrics on the node's address.
         string[] reconfigure = CommandsInRefusalOf("Install-EtcdCluster ./etcd.yaml");
