@@ -92,6 +92,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         HostChangingCommands.Run(folder, held.Name, Hosts, Unfinished, new(Unaffected)
         {
             ["Copy-EtcdClientFiles"] = "",
+            ["Restore-EtcdCluster"] = Unfinished,
             ["Update-EtcdCluster -Undo"] = "-WhatIf",
             ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
             ["Update-EtcdCertificate"] = "-WhatIf",
