@@ -69,8 +69,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     {
         // A refresh of the operator's topology would overwrite the edits that the certificates are needed for.
         string download = _files.Exists(folder.TopologyPath)
-            ? $"Import-EtcdTopology {CommandText.Quote(folder.TopologyPath)} | "
-                + $"Import-EtcdCluster -Refresh -StagingPath {CommandText.Quote(folder.Path)}"
+            ? CommandText.RefreshPipeline(folder.TopologyPath, folder.Path)
             : CommandText.Refresh(topology, folder.Path);
         string hint = keyPath is null ? $" If a host has the key, download it with: {download} -IncludeCaKey" : "";
         return new(EtcdError.CaKeyMissing, keyPath ?? _keyPath, owner, string.Join(", ", names), hint);

@@ -25,7 +25,13 @@ internal static partial class CommandText
     /// </summary>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
     public static string Refresh(EtcdTopology topology, string stagingPath)
-        => $"$topology = {(topology.Path is { } path ? $"Import-EtcdTopology {Quote(path)}" : "$topology")} | "
+        => $"$topology = {RefreshPipeline(topology.Path, stagingPath)}";
+
+    /// <summary>Like <see cref="Refresh"/>, but the command does not assign the result to <c>$topology</c>.</summary>
+    /// <param name="topologyPath">The topology file; null for <c>$topology</c>.</param>
+    /// <param name="stagingPath">The absolute path of the staging folder.</param>
+    public static string RefreshPipeline(string? topologyPath, string stagingPath)
+        => $"{(topologyPath is null ? "$topology" : $"Import-EtcdTopology {Quote(topologyPath)}")} | "
             + $"Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}";
 
     /// <summary>Returns the command line that replaces a topology with an import from another host.</summary>
