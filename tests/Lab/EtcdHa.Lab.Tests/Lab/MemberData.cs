@@ -5,6 +5,10 @@ internal static class MemberData
 {
     public const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
 
+    /// <summary>Returns the shell command that zeroes pages of the database. It spares the two meta pages, so etcd panics.</summary>
+    public static string DamageDatabase(int pages = 32)
+        => $"dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count={pages} conv=notrunc";
+
     /// <summary>Runs a shell script on the host, in which <c>ctl</c> is etcdctl for the host's member.</summary>
     public static string Ctl(this LabHost host, string script) => host.Root($$"""
         pki=/etc/kubernetes/pki/etcd

@@ -34,7 +34,7 @@ internal sealed class Incident(RescueCase row, RescueCluster cluster, Witness wi
         switch (row.Fault)
         {
             case Fault.DamagedDatabase:
-                Damage("dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=32 conv=notrunc");
+                Damage(MemberData.DamageDatabase());
                 break;
             case Fault.DamagedLog:
                 // etcd would truncate the log at a damaged record length, so the damage is inside a record.

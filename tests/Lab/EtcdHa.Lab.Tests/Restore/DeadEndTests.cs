@@ -6,8 +6,6 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class DeadEndTests(OwnClusters clusters)
 {
-    private const string DamageDatabase = "dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=32 conv=notrunc";
-
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 
     // https://github.com/kubernetes/kubeadm/issues/2641
@@ -30,7 +28,7 @@ public sealed class DeadEndTests(OwnClusters clusters)
     public void Members_that_all_panic_on_their_data_are_restored_from_the_backup()
     {
         using OperatorFolder folder = BuildWithBackup();
-        MemberData.WhileStopped(Hosts, DamageDatabase);
+        MemberData.WhileStopped(Hosts, MemberData.DamageDatabase());
 
         FollowAdvice(folder, status => status.Findings.Count(f => f.Id == EtcdFindingId.MemberDataLost) == Hosts.Count);
     }
@@ -59,7 +57,7 @@ public sealed class DeadEndTests(OwnClusters clusters)
         folder.Succeed("T | Update-EtcdCertificateAuthority -Phase TrustBoth");
         Hosts[2].Write("/etc/kubernetes/pki/etcd/ca.crt", oldCa + "\n");
         // A leader whose data was deleted would rejoin by itself before the repair.
-        MemberData.WhileStopped([Hosts[2]], DamageDatabase);
+        MemberData.WhileStopped([Hosts[2]], MemberData.DamageDatabase());
 
         folder.Succeed("T | Repair-EtcdMember -Member infra2");
 

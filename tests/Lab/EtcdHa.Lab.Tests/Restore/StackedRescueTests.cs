@@ -18,7 +18,7 @@ public sealed class StackedRescueTests(OwnClusters clusters)
         using var nodes = new StackedNodes(root, size: 1);
         using OperatorFolder folder = ImportAndBackUp(root);
 
-        MemberData.WhileStopped(nodes.Hosts, "dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=32 conv=notrunc");
+        MemberData.WhileStopped(nodes.Hosts, MemberData.DamageDatabase());
         FollowAdvice(folder, EtcdFindingId.MemberDataLost, EtcdActionCondition.NoNewerCopyExists);
         nodes.RequireIntact(nodes.Hosts[0]);
 

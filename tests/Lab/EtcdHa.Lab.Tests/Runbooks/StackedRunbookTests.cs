@@ -14,10 +14,9 @@ public sealed class StackedRunbookTests : IDisposable
         grep -v -e --initial-cluster manifests/etcd.yaml
         """;
 
-    private const string DamageDatabase =
-        "kill -STOP $(pgrep -x etcd); dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=9999 conv=notrunc";
-
     private const string Import = "Import-EtcdCluster ubuntu@10.0.0.6 -Name prod | Export-EtcdTopology ./etcd.yaml";
+
+    private static readonly string DamageDatabase = $"kill -STOP $(pgrep -x etcd); {MemberData.DamageDatabase(pages: 9999)}";
 
     private readonly LabHost[] _nodes = [.. LabEnvironment.Hosts(5)];
     private readonly RealLab _lab = RealLab.Start();
@@ -84,7 +83,7 @@ public sealed class StackedRunbookTests : IDisposable
         string serial = First.Root(Serial);
         First.Root(string.Join('\n', CommandsInRefusalOf("Update-EtcdCertificate ./etcd.yaml")));
         Assert.NotEqual(serial, First.Root(Serial));
-        First.Root($"until curl -fsk https://{First.Address}:6443/readyz; do sleep 1; done", timeoutSec: 300);
+        WaitForApiServer();
 
         // Prometheus needs etcd's metrics on the node's address.
         string[] reconfigure = CommandsInRefusalOf("Install-EtcdCluster ./etcd.yaml");
@@ -129,7 +128,7 @@ public sealed class StackedRunbookTests : IDisposable
         Assert.Equal("Repair-EtcdMember", step.Cmdlet);
         Succeed($"{step.Command} -Confirm:$false");
 
-        First.Root($"until curl -fsk https://{First.Address}:6443/readyz; do sleep 1; done", timeoutSec: 300);
+        WaitForApiServer();
         string objects = Assert.Single(_nodes[..3].Select(node => node.Kubectl("get configmap kept later last -o yaml")).Distinct());
         Assert.Contains("name: last", objects, StringComparison.Ordinal);
 
@@ -177,6 +176,9 @@ public sealed class StackedRunbookTests : IDisposable
     private RunbookRun Open(string name) => new(name, _workstation);
 
     private void Succeed(string script) => _workstation.Session.Run(script, TimeSpan.FromMinutes(8)).RequireNoErrors();
+
+    private void WaitForApiServer()
+        => First.Root($"until curl -fsk https://{First.Address}:6443/readyz; do sleep 1; done", timeoutSec: 300);
 
     private string AdvisedCommand(string part) => ShellAdvice.CommandsIn(string.Join('\n', _workstation.Session.HostLines))
         .Last(command => command.Contains(part, StringComparison.Ordinal));
