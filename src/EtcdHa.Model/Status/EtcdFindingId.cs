@@ -12,7 +12,10 @@ public enum EtcdFindingId
     /// <summary>The topology or the staging folder is missing information that the hosts have, or is older than the hosts.</summary>
     LocalStateStale,
 
-    /// <summary>The import found no proof of the member list, so the cluster may have members that the topology lacks.</summary>
+    /// <summary>
+    /// The cluster may have members that the topology lacks: the import found no proof of the member list, or the only member has heard
+    /// from another leader.
+    /// </summary>
     MemberListGuessed,
 
     /// <summary>The cluster has no quorum.</summary>

@@ -49,7 +49,7 @@ internal static class QuorumFindings
     public static IEnumerable<EtcdFinding> OfGuessedMemberList(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        if (!facts.Topology.IsMemberListGuessed)
+        if (!facts.Topology.IsMemberListGuessed && !facts.HasOtherLeader)
         {
             yield break;
         }
@@ -68,9 +68,11 @@ internal static class QuorumFindings
             { HasQuorum: false } => UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice),
             _ => isEmpty ? [.. RestoreAdvice.Of(advice), advice.Commands.ConfirmMemberList()] : [advice.Commands.ConfirmMemberList()],
         };
+        string evidence = facts.HasOtherLeader
+            ? $"the member list is incomplete: {names} has heard from a leader that is not in the topology."
+            : $"the member list is a guess, so the cluster may have other members besides {names}.";
         yield return advice.Finding(
-            MemberListGuessed, facts.HasQuorum && !isEmpty ? Warning : Critical, null,
-            $"the member list is a guess, so the cluster may have other members besides {names}.{state}",
+            MemberListGuessed, facts.HasQuorum && !isEmpty ? Warning : Critical, null, evidence + state,
             alone.Select(advice.Commands.IfNoOtherMember).Prepend(advice.Commands.ImportFromOtherNode()));
     }
 
@@ -107,7 +109,7 @@ internal static class QuorumFindings
     public static IEnumerable<EtcdFinding> OfQuorumLoss(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        if (facts.HasQuorum || facts.Topology.IsMemberListGuessed)
+        if (facts.HasQuorum || facts.Topology.IsMemberListGuessed || facts.HasOtherLeader)
         {
             yield break;
         }

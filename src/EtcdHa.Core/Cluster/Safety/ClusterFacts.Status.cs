@@ -43,7 +43,7 @@ internal sealed partial record ClusterFacts
     public bool IsCutOff { get; init; }
 
     /// <summary>Whether facts are missing only for lack of time. A host that is too slow even for five minutes counts as lost.</summary>
-    public bool ShouldWaitLonger => Timeout < LongestTimeout && (IsCutOff || SlowHosts.Count > 0 || View.IsTooSlow);
+    public bool ShouldWaitLonger => Timeout < LongestTimeout && (IsCutOff || SlowHosts.Count > 0 || (View.IsTooSlow && !HasOtherLeader));
 
     /// <summary>Null unless the topology and the staging folder disagree.</summary>
     public EtcdHaException? StagingError { get; init; }
@@ -150,6 +150,14 @@ internal sealed partial record ClusterFacts
 
     /// <summary>Whether the topology's cluster has a quorum and has returned its member list.</summary>
     public bool HasQuorum => Quorum is { Serving: > 0, IsMemberListKnown: true };
+
+    /// <summary>
+    /// Whether the topology's only member has no quorum, and has heard from another leader. kubeadm's first node keeps its IDs when it
+    /// starts again without data, so the members that it has forgotten still send to it.
+    /// </summary>
+    public bool HasOtherLeader => Topology.Members.Count == 1 && !HasQuorum
+        && (Health.Any(row => row.LeaderId is not null && row.LeaderId != row.MemberId)
+            || OwnHosts.Any(host => EtcdLog.ReportsOtherLeader(host.Log)));
 
     /// <summary>The results of the health checks, without those that a member of another cluster answered.</summary>
     public IEnumerable<EtcdEndpointHealth> Health => Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.EtcdActionCondition;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
@@ -20,6 +21,33 @@ public sealed class GuessedMemberListTests
         Assert.Equal([OtherMemberExists, NoOtherMemberExists | NoNewerCopyExists], status.NextSteps.Select(step => step.Condition));
         Assert.StartsWith("Import-EtcdCluster <other node> -Name prod ", status.NextSteps[0].Command, StringComparison.Ordinal);
         Assert.EndsWith(" -ConfirmMemberList", status.NextSteps[1].Command, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_single_member_that_follows_another_leader_gets_the_import_from_another_node_and_no_longer_timeout()
+    {
+        ClusterFacts alone = ModelFacts.Of(new([new(Role.Voter, Data.Own, Pod.Running)]) { IsStacked = true });
+        EtcdQuorumMember member = alone.Quorum.Members[0];
+        EtcdEndpointHealth row = member.Health! with { Healthy = false, HasQuorum = null, IsSlow = true, LeaderId = "abc" };
+        EtcdQuorum unknown = alone.Quorum with
+        {
+            IsMemberListKnown = false,
+            Members = [member with { IsLeader = false, ServingState = EtcdServingState.Unknown, Health = row }],
+        };
+        ClusterFacts following = alone.With(alone.View with { Quorum = unknown, Answers = [row], Sides = [], Leader = null });
+
+        EtcdClusterStatus status = ClusterStatus.Of(following with { Timeout = TimeSpan.FromSeconds(60) });
+
+        Assert.StartsWith("Import-EtcdCluster <other node> ", status.NextSteps[0].Command, StringComparison.Ordinal);
+        Assert.DoesNotContain(status.Findings, finding => finding.Id is EtcdFindingId.CheckFailed or EtcdFindingId.QuorumUnknown);
+    }
+
+    [Fact]
+    public void A_single_member_that_panics_behind_another_leader_is_restored_only_if_it_has_no_other_node()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(Known.WithHosts(host => host with { Log = "tocommit(317) is out of range" }));
+
+        Assert.Equal([OtherMemberExists, NoOtherMemberExists | NoNewerCopyExists], status.NextSteps.Select(step => step.Condition));
     }
 
     [Fact]
