@@ -84,13 +84,13 @@ $soakFolders = [ordered] @{
 
 # Distributes the soak tests of a part across several jobs, so that both labs finish at about the same time.
 function New-SoakJob {
-    param([string] $Name, [int] $JobCount = 4)
+    param([string] $Name, [int] $JobCount = 4, [string[]] $Filter = @())
     $project = "$root/tests/$inLab"
     $folderOf = @{}
     Get-ChildItem $project -Recurse -Filter *Tests.cs | ForEach-Object { $folderOf[$_.BaseName] = [IO.Path]::GetRelativePath($project, $_.DirectoryName) }
     $program = Get-TestProgram $inLab
     $index = 0
-    Invoke-Program @program -list methods/json -trait- tier=smoke -trait- tier=integration | ConvertFrom-Json | Sort-Object | Where-Object {
+    Invoke-Program @program -list methods/json -trait- tier=smoke -trait- tier=integration @Filter | ConvertFrom-Json | Sort-Object | Where-Object {
         $folder = $folderOf[$_.Split('.')[-2]]
         if ($folder -notin ($soakFolders.Values | Write-Output)) { throw "No part of Soak has the test $_. Add its folder to tests/Tiers.ps1." }
         $folder -in $soakFolders[$Name]
@@ -150,11 +150,13 @@ foreach ($name in $soakFolders.Keys) {
     $tiers.Soak[$name] = @{ Needs = 'lab', 'tools', 'real', '1.17.5', 's3'; Jobs = [scriptblock]::Create("New-SoakJob $name") }
 }
 
-# The interruptions take too long for one part, so each half gets four of eight jobs.
+# The interruptions take too long for one part. The migration has the most phases, and needs a part of its own.
+$migration = '*.An_interrupted_migration*'
 $needs = $tiers.Soak.interruptions.Needs
 $tiers.Soak.Remove('interruptions')
-$tiers.Soak.interruptions1 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[0..3] } }
-$tiers.Soak.interruptions2 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8)[4..7] } }
+$tiers.Soak.interruptions1 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8 -Filter '-method-', $migration)[0..3] } }
+$tiers.Soak.interruptions2 = @{ Needs = $needs; Jobs = { (New-SoakJob interruptions -JobCount 8 -Filter '-method-', $migration)[4..7] } }
+$tiers.Soak.interruptions3 = @{ Needs = $needs; Jobs = { New-LabJob interruptions-migration '-method', $migration } }
 
 $tiers.Soak.profiles.Needs = 'lab', 'real', 'ubuntu'
 $tiers.Soak.slow.Needs = 'lab'
