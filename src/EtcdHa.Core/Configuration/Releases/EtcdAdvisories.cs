@@ -11,6 +11,7 @@ internal static class EtcdAdvisories
 
     private const string Compaction = "can revert keys to older revisions if the etcd process exits during a compaction. ";
     private const string Defragmentation = "can corrupt its data if it is defragmented while receiving a snapshot from the leader. ";
+    private const string PowerCut = "can fail to start if its host loses power just after it has received a snapshot from the leader. ";
 
     private static readonly (Version From, Version Before, string Text)[] All =
     [
@@ -34,6 +35,10 @@ internal static class EtcdAdvisories
         (new(3, 7, 0), new(3, 7, 4),
             "can fail to start on a member that was upgraded from an older version. Use 3.7.4 or newer (etcd-io/etcd#22201, and the "
                 + "release notes of v3.7.4)."),
+
+        // Earlier releases and 3.7.1 have this defect too. Their other advisories already lead to a release with the fix.
+        (new(3, 5, 33), new(3, 5, 35), PowerCut + "Use 3.5.36 or newer (etcd-io/etcd#22472)."),
+        (new(3, 6, 14), new(3, 6, 15), PowerCut + "Use 3.6.17 or newer (etcd-io/etcd#22401)."),
     ];
 
     // The first releases with a time limit for TLS handshakes.

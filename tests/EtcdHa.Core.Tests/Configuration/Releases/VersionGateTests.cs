@@ -133,8 +133,10 @@ public sealed class VersionGateTests
     [InlineData("v1.21.0", null)]
     [InlineData("v1.13.0", null)]
     [InlineData("v1.36.3", "3.6.14-0")]
+    [InlineData("v1.36.3", "3.6.15-0")]
     [InlineData("v1.37.1", "3.7.1-0")]
     [InlineData("v1.33.13", "3.5.25-0")]
+    [InlineData("v1.33.13", "3.5.34-0")]
     public void An_etcd_version_with_a_known_advisory_causes_a_warning(string version, string? tag) =>
         Wording.Approve(EtcdAdvisories.Of(Samples.Guide(version) with { ImageTag = tag }));
 
