@@ -24,12 +24,13 @@ internal static partial class TerminalText
     /// <summary>
     /// The longest line that the terminal does not wrap; null if the output is redirected or the window is too narrow to adapt to.
     /// </summary>
-    public static int? ConsoleWidth
-        => !Console.IsOutputRedirected && !Console.IsErrorRedirected && Console.WindowWidth is >= MinWindowWidth and int columns
-            ? columns - 1
-            : null;
+    private static int? ConsoleWidth => Console.IsOutputRedirected || Console.IsErrorRedirected ? null : LineWidth(Console.WindowWidth);
 
-    public static int Width => Math.Min(ConsoleWidth ?? MaxWidth, MaxWidth);
+    /// <summary>The longest line that fits a window; null if the window is too narrow to adapt to.</summary>
+    public static int? LineWidth(int columns) => columns >= MinWindowWidth ? columns - 1 : null;
+
+    /// <summary>Limits the result of <see cref="LineWidth"/> to a width that is easy to read.</summary>
+    public static int TextWidth(int? lineWidth) => Math.Min(lineWidth ?? MaxWidth, MaxWidth);
 
     /// <summary>
     /// Replaces control and format characters, which a terminal would interpret, with U+FFFD. Keeps line breaks, tabs and field separators.
@@ -61,8 +62,11 @@ internal static partial class TerminalText
     /// <summary>Returns a text without control characters as a PowerShell string literal.</summary>
     public static string SingleQuoted(string text) => $"'{SingleQuote().Replace(text, "$0$0")}'";
 
+    /// <summary>Wraps a line of a message for the terminal.</summary>
+    public static IEnumerable<string> Wrap(string line) => WrapAt(line, TextWidth(ConsoleWidth));
+
     /// <summary>Breaks a line at spaces, and keeps its indentation. An indented cmdlet is continued with backticks.</summary>
-    public static IEnumerable<string> Wrap(string line)
+    public static IEnumerable<string> WrapAt(string line, int width)
     {
         if (ShellCommand().IsMatch(line))
         {
@@ -70,13 +74,13 @@ internal static partial class TerminalText
         }
 
         string prefix = ListPrefix().Match(line).Value;
-        return Wrap(prefix, line[prefix.Length..], IndentedCommand().IsMatch(line) ? Backtick : "");
+        return Wrap(prefix, line[prefix.Length..], IndentedCommand().IsMatch(line) ? Backtick : "", width);
     }
 
     /// <summary>Breaks a text at spaces, and indents the continuation lines by the length of the prefix.</summary>
-    public static IEnumerable<string> Wrap(string prefix, string text, string lineEnd, int? maxWidth = null)
+    public static IEnumerable<string> Wrap(string prefix, string text, string lineEnd, int maxWidth)
     {
-        int width = (maxWidth ?? Width) - lineEnd.Length;
+        int width = maxWidth - lineEnd.Length;
         string line = prefix;
         foreach (string word in Word().Matches(Sanitize(text)).Select(match => match.Value))
         {

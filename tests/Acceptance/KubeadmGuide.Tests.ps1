@@ -53,7 +53,7 @@ Describe 'The kubeadm guide' {
             $shown = $plan | Out-String -Width 120
             $shown | Should -Match "(?m)^$first .*kubelet"
             $shown | Should -Match '(?m)^  \+ /etc/kubernetes/manifests/etcd\.yaml'
-            $shown.Trim() | Should -BeLike "*$($plan.Summary)"
+            $shown.Trim() -replace '\s+', ' ' | Should -BeLike "*$($plan.Summary)"
             $plan.Hosts.IsEtcdRunning | Should -Be $false, $false, $false
             $staging | Should -Not -Exist
             $plan | ConvertTo-Json -Depth 5 | Should -Not -MatchExactly 'PRIVATE KEY'
@@ -193,7 +193,7 @@ Describe 'The kubeadm guide' {
             $down = $rows | Where-Object { -not $_.Healthy }
             $down.Member.Name | Should -Be $third
             $down.Error | Should -Not -BeNullOrEmpty
-            $rows | Out-String -Width 120 | Should -Match ([regex]::Escape($down.Error))
+            ($rows | Out-String -Width 120) -replace '\s+', ' ' | Should -Match ([regex]::Escape($down.Error))
         }
 
         It 'continues with the other hosts, and names the unreachable host' {

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using System.Management.Automation.Host;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -79,6 +80,9 @@ public static class Display
         [' ', ' ', ' ', ' ', ' ', ' ', '-', ..] => "Red",
         _ => line.Contains("QUORUM IS LOST", StringComparison.Ordinal) ? "Red" : "",
     };
+
+    /// <summary>Returns the color for a line of a status. Unlike a plan, a status has no diff: a hyphen starts a parameter.</summary>
+    public static string StatusColor(string line) => line.StartsWith("  ! ", StringComparison.Ordinal) ? "Yellow" : "";
 
     /// <summary>
     /// Formats a setting for display. A list is joined with commas, and a setting without a value is shown as <c>default</c>.
@@ -178,20 +182,25 @@ public static class Display
     /// </summary>
     /// <param name="text">The text of the cell.</param>
     /// <param name="column">The room that the other columns usually need, in characters.</param>
-    public static string LastCell(string? text, int column)
+    /// <param name="host">The host that shows the table.</param>
+    public static string LastCell(string? text, int column, PSHost host)
     {
         bool wrapsWords = CultureInfo.CurrentCulture.TwoLetterISOLanguageName is "en" or "de" or "es" or "fr" or "it";
-        int? room = TerminalText.ConsoleWidth - column;
+        int? room = LineWidth(host) - column;
         if (text is null || wrapsWords || room is not >= MinCellWidth)
         {
             return text ?? "";
         }
 
-        return string.Join('\n', text.Split('\n').SelectMany(line => TerminalText.Wrap("", line, "", room)));
+        return string.Join('\n', text.Split('\n').SelectMany(line => TerminalText.Wrap("", line, "", room.Value)));
     }
 
     /// <summary>Formats a plan for display, as a list of text lines.</summary>
-    public static IReadOnlyList<string> Plan(EtcdPlan plan) => TerminalText.ForConsole(PlanText.Of(plan)).Split('\n');
+    public static IReadOnlyList<string> Plan(EtcdPlan plan, PSHost host)
+    {
+        string text = PlanText.Of(plan);
+        return (LineWidth(host) is { } width ? TerminalText.WrapProse(text, width, firstColumn: 0) : text).Split('\n');
+    }
 
     /// <summary>Formats a preflight finding, with the remedy for a warning or an error.</summary>
     public static string FindingAndRemedy(EtcdHostCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
@@ -227,6 +236,20 @@ public static class Display
     /// <summary>Formats the distinct results of a CA rotation's probes, such as <c>new CA accepted, old CA rejected</c>.</summary>
     public static string Probes(IEnumerable<EtcdCaProbe> probes)
         => Joined(probes.Select(p => $"{(p.IsTargetCa ? "new" : "old")} CA {(p.IsAccepted ? "accepted" : "rejected")}").Distinct());
+
+    // PowerShell cuts the lines of a view at the host's width, even if the output is redirected.
+    internal static int? LineWidth(PSHost host)
+    {
+        try
+        {
+            return TerminalText.LineWidth(host.UI.RawUI.BufferSize.Width);
+        }
+        catch (Exception error) when (error is HostException or NotImplementedException)
+        {
+            // The host has no window.
+            return null;
+        }
+    }
 
     private static string FindingAndRemedy(EtcdCheckSeverity severity, string finding, string remedy)
         => TwoLines(finding, severity < EtcdCheckSeverity.Warning ? "" : remedy);

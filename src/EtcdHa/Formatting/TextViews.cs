@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Management.Automation.Host;
 using EtcdHa.Core.Features.Status;
 
 namespace EtcdHa.Formatting;
@@ -7,18 +8,22 @@ namespace EtcdHa.Formatting;
 public static class TextViews
 {
     /// <summary>The longest line of these views, in characters.</summary>
-    public static int Width => TerminalText.Width;
+    public static int Width(PSHost host) => TerminalText.TextWidth(Display.LineWidth(host));
 
     /// <summary>Returns the lines that display a summary of a cluster's status.</summary>
-    public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster)
-        => [.. StatusSummary.Of(cluster).SelectMany(TerminalText.Wrap)];
+    public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster, PSHost host)
+    {
+        int width = Width(host);
+        return [.. StatusSummary.Of(cluster).SelectMany(line => TerminalText.WrapAt(line, width))];
+    }
 
     /// <summary>The lines for one numbered recovery option: what to do, which data is lost, and the command.</summary>
-    public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option)
+    public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option, PSHost host)
     {
+        int width = Width(host);
         if (option.Method == EtcdRecoveryMethod.None)
         {
-            return [.. TerminalText.Wrap($"-  Not usable: {option.Source}"), .. Field("Reason", option.AvailableData)];
+            return [.. TerminalText.WrapAt($"-  Not usable: {option.Source}", width), .. Field("Reason", option.AvailableData)];
         }
 
         string?[] found =
@@ -29,11 +34,14 @@ public static class TextViews
         ];
         return
         [
-            .. TerminalText.Wrap($"{option.Number}. {option.Description}"),
+            .. TerminalText.WrapAt($"{option.Number}. {option.Description}", width),
             .. option.AvailableData.Length > 0 ? Field("Found", string.Join(", ", found.OfType<string>())) : [],
             .. Field("Data loss", option.DataLoss.Length > 0 ? option.DataLoss : "none"),
             .. option.Command.Length > 0 ? Field("Command", option.Command, TerminalText.Backtick) : [],
         ];
+
+        IEnumerable<string> Field(string label, string text, string lineEnd = "")
+            => TerminalText.Wrap($"   {label + ":",-12}", text, lineEnd, width);
     }
 
     /// <summary>
@@ -50,7 +58,4 @@ public static class TextViews
             .SelectMany(details => format([.. details]).ReplaceLineEndings("\n").Trim('\n').Split('\n').Prepend("")),
         .. operation.Quorum is { } quorum ? ["", $"Cluster: {StatusSummary.Quorum(quorum)}"] : Array.Empty<string>(),
     ];
-
-    private static IEnumerable<string> Field(string label, string text, string lineEnd = "")
-        => TerminalText.Wrap($"   {label + ":",-12}", text, lineEnd);
 }

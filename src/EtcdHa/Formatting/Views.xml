@@ -7,7 +7,7 @@
 
   Table   One row per object. Group: the label of the group headings. View: the name for Format-Table -View. Wrap: wraps long cells.
   List    One line per property.
-  Text    A script that returns lines of text.
+  Text    A script that returns lines of text. Color: the method of Display.cs that colors a line, instead of Color.
   Column  The name of a property, which is also the header.
           Label: a different header. As: the method of Display.cs that formats the value. Row: a method that receives the whole object.
           Tone: colors errors and warnings. Width: a fixed width, so that rows appear as they arrive. Optional: omitted if empty.
@@ -204,7 +204,7 @@
     <Column>Revision</Column>
     <Column As="Took">Duration</Column>
   </List>
-  <Text Type="EtcdRecoveryOption">$_ -is [EtcdHa.EtcdRecoveryOption] ? [EtcdHa.Formatting.TextViews]::RecoveryOption($_) : "$_"</Text>
+  <Text Type="EtcdRecoveryOption">$_ -is [EtcdHa.EtcdRecoveryOption] ? [EtcdHa.Formatting.TextViews]::RecoveryOption($_, $Host) : "$_"</Text>
   <Table Type="EtcdRecoveryOption" View="Table" Wrap="true">
     <Column Align="Right">Number</Column>
     <Column>Method</Column>
@@ -247,7 +247,9 @@
     <Column>Id</Column>
     <Column WrapsAfter="58">Reason</Column>
   </Table>
-  <Text Type="EtcdClusterStatus">$_ -is [EtcdHa.EtcdClusterStatus] ? [EtcdHa.Formatting.TextViews]::Cluster($_) : "$_"</Text>
+  <Text Type="EtcdClusterStatus" Color="StatusColor">
+    $_ -is [EtcdHa.EtcdClusterStatus] ? [EtcdHa.Formatting.TextViews]::Cluster($_, $Host) : "$_"
+  </Text>
   <Table Type="EtcdClusterStatus" View="Table">
     <Column>Cluster</Column>
     <Column Tone="true">State</Column>
@@ -404,7 +406,7 @@
     <Column>EtcdVersion</Column>
     <Column>KubernetesVersion</Column>
   </Table>
-  <Text Type="EtcdPlan">$_ -is [EtcdHa.EtcdPlan] ? [EtcdHa.Formatting.Display]::Plan($_) : $_.Summary</Text>
+  <Text Type="EtcdPlan">$_ -is [EtcdHa.EtcdPlan] ? [EtcdHa.Formatting.Display]::Plan($_, $Host) : $_.Summary</Text>
   <Table Type="EtcdPlanStep" Wrap="true">
     <Column Align="Right">Number</Column>
     <Column>Component</Column>
@@ -413,7 +415,7 @@
     <Column Row="PlannedTargetAndReason">Target</Column>
   </Table>
   <Text Type="EtcdOperation">
-    $format = { $args[0] | Out-String -Width ([EtcdHa.Formatting.TextViews]::Width) }
+    $format = { $args[0] | Out-String -Width ([EtcdHa.Formatting.TextViews]::Width($Host)) }
     $_ -is [EtcdHa.EtcdOperation] ? [EtcdHa.Formatting.TextViews]::Operation($_, $format) : "$_"
   </Text>
   <Table Type="EtcdPhase" Wrap="true">

@@ -97,6 +97,10 @@
   </xsl:template>
 
   <xsl:template match="Text">
+    <xsl:variable name="color">
+      <xsl:value-of select="@Color" />
+      <xsl:if test="not(@Color)">Color</xsl:if>
+    </xsl:variable>
     <View>
       <xsl:call-template name="head" />
       <CustomControl>
@@ -111,7 +115,7 @@
                     <CustomEntry>
                       <CustomItem>
                         <ExpressionBinding>
-                          <ScriptBlock>$c = <xsl:value-of select="$display" />Color($_); if ($c) { $PSStyle.Foreground.$c + $_ + $PSStyle.Reset } else { $_ }</ScriptBlock>
+                          <ScriptBlock>$c = <xsl:value-of select="concat($display, $color)" />($_); if ($c) { $PSStyle.Foreground.$c + $_ + $PSStyle.Reset } else { $_ }</ScriptBlock>
                         </ExpressionBinding>
                         <NewLine />
                       </CustomItem>
@@ -158,7 +162,7 @@
         <ScriptBlock>$t = <xsl:value-of select="concat($display, 'Tone($_.', ., ')')" />; if ($t) { $PSStyle.Formatting.$t + <xsl:value-of select="$text" /> + $PSStyle.Reset } else { <xsl:value-of select="$text" /> }</ScriptBlock>
       </xsl:when>
       <xsl:when test="@WrapsAfter">
-        <ScriptBlock><xsl:value-of select="concat($display, 'LastCell(', $text, ', ', @WrapsAfter, ')')" /></ScriptBlock>
+        <ScriptBlock><xsl:value-of select="concat($display, 'LastCell(', $text, ', ', @WrapsAfter, ', $Host)')" /></ScriptBlock>
       </xsl:when>
       <xsl:when test="@LocalPath">
         <ScriptBlock><xsl:value-of select="concat($display, 'RelativePath(', $text, ', $PWD.ProviderPath)')" /></ScriptBlock>

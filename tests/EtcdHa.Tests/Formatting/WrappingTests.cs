@@ -42,6 +42,20 @@ public sealed class WrappingTests : CommandTest
         Assert.Contains(" " + Path.Combine(".", name), shown, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_continued_command_in_a_status_is_not_colored_like_a_removed_line()
+    {
+        var status = (EtcdClusterStatus)SampleOutput.Of(typeof(EtcdClusterStatus));
+        var step = (EtcdAction)SampleOutput.Of(typeof(EtcdAction));
+        string command = $"Install-EtcdCluster '/{new string('a', 60)}' -DisableBootstrap";
+        Session.Runspace.SessionStateProxy.SetVariable("row", status with { NextSteps = [step with { Command = command }] });
+
+        // Out-String would depend on $PSStyle.OutputRendering, which all sessions of the process share.
+        string formatted = Run("$row | Format-Custom | ConvertTo-Json -Depth 20").Text();
+
+        Assert.Contains("\"      -DisableBootstrap\"", formatted, StringComparison.Ordinal);
+    }
+
     private static IEnumerable<string> Tokens(string script)
     {
         Parser.ParseInput(script.Trim(), out Token[] tokens, out _);
