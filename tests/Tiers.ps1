@@ -101,6 +101,7 @@ function New-SoakJob {
 
 $isX64 = [Runtime.InteropServices.RuntimeInformation]::OSArchitecture -eq 'X64'
 $demoTests = 'EtcdHa.Tests.Examples.DemoTests'
+$everyState = '*.DecisionTests.Every_state_of_three_members*'
 $integration = '-trait', 'tier=integration', '-trait-', 'tier=soak'
 $unitOnly = '-trait-', 'tier=integration', '-trait-', 'tier=soak'
 $unit = @{ Jobs = { (New-XunitJob unit-core $core $unitOnly), (New-XunitJob unit-cmdlets $cmdlets $unitOnly) } }
@@ -176,7 +177,12 @@ $tiers.Soak.rescue.Jobs = {
 if ($Task -eq 'Soak') { $env:ETCDHA_SEQUENCE_MINUTES ??= '20' }
 
 # These tests download kubeadm, so they run outside the lab's network.
-$tiers.Soak.core = @{ Needs = 'tools'; Jobs = { New-XunitJob core $core '-trait', 'tier=soak' } }
+$tiers.Soak.core = @{ Needs = 'tools'; Jobs = { New-XunitJob core $core '-trait', 'tier=soak', '-method-', $everyState } }
+
+# xUnit runs the rows of a theory one after another, which would take longer than a job may run.
+$tiers.Soak.states = @{
+    Jobs = { 'stacked', 'external' | ForEach-Object { New-XunitJob "states-$_" $core '-preEnumerateTheories', '-method', $everyState, '-trait', "shape=$_" } }
+}
 
 $tiers.Soak.acceptance = @{
     Needs = 'lab', 'pester', 'wine'

@@ -20,7 +20,10 @@ public sealed class DecisionTests(ITestOutputHelper output)
         from workstation in Enum.GetNames<Workstation>()
         from isStacked in (bool[])[false, true]
         where !isStacked || ModelCluster.CanBeStacked(unfinished)
-        select new TheoryDataRow<string, string, bool>(unfinished.ToString(), workstation, isStacked);
+        select new TheoryDataRow<string, string, bool>(unfinished.ToString(), workstation, isStacked)
+        {
+            Traits = { ["shape"] = [isStacked ? "stacked" : "external"] },
+        };
 
     [Theory]
     [Soak]
