@@ -79,7 +79,7 @@ internal sealed class ClusterFactsReader(
         ClusterFacts facts = await WithDetailsAsync(await QueryAsync(inspecting, parts, cancellationToken), parts, cancellationToken);
 
         // Only the database shows which members the cluster has removed.
-        bool needsRemoved = facts.OutsideList.Any() || facts.UnreachableOutsideList.Any();
+        bool needsRemoved = facts.OutsideList.Any() || facts.UnreachableOutsideList.Any() || facts.IsAloneBesideEmptyNodes;
         if (needsRemoved && facts.View.Endpoint is { } endpoint && facts.HostOf(endpoint) is { } serving)
         {
             StoredMembers? stored =

@@ -13,8 +13,8 @@ public enum EtcdFindingId
     LocalStateStale,
 
     /// <summary>
-    /// The cluster may have members that the topology lacks: the import found no proof of the member list, or the only member has heard
-    /// from another leader.
+    /// The cluster may have members that the topology lacks: the import found no proof of the member list, the only member has heard
+    /// from another leader, or that member has had a break and a backup lists more members.
     /// </summary>
     MemberListGuessed,
 

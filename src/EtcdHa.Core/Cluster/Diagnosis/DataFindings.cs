@@ -37,15 +37,24 @@ internal static class DataFindings
             Proposal keep = advice.Commands.KeepData().If(
                 EtcdActionCondition.PresentDataIsWanted, "the rollback was on purpose, or the earlier data is not needed");
 
+            // The cmdlet would need a refresh first. That drops the wiped nodes, so it must not come before a restore without a question.
+            if (facts.HasStartedAlone && !advice.IsAllowed(keep))
+            {
+                keep = advice.Commands.ConfirmMemberList().Preparing(keep);
+            }
+
             // A member that is down may have the earlier data, so the cmdlet needs all members.
             if (!advice.Allowed([keep]).Any() && !facts.Topology.Members.Any(facts.HoldsLostData))
             {
                 keep = keep.After("Keep the present data. First start or replace the members that are down.") with { Request = null };
             }
+
+            IEnumerable<Proposal> steps =
+                RestoreAdvice.Of(advice).Prepend(keep).OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep);
             yield return advice.Finding(
                 ClusterDataLost, Critical, null,
                 $"the cluster may have lost data: {broken.Evidence}. It now has {RestoreAdvice.PresentData(facts)}{ExpiryWarning(facts)}",
-                RestoreAdvice.Of(advice).Prepend(keep).OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep));
+                facts.MayLackMembers ? steps.Select(advice.Commands.IfNoOtherMember) : steps);
         }
         else if (facts is { UidKeyError: { } error, UidKeys.Count: 0 } && !AccessFindings.IsAuthError(error))
         {

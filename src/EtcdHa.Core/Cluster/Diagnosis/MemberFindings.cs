@@ -318,8 +318,12 @@ internal static class MemberFindings
             remove = remove.Discarding(add.DataLoss, MemberIsUnwanted, "the member is no longer needed");
         }
 
+        // A cluster of one cannot confirm a guess. After a refresh, the status would advise an import from the member that it has dropped.
+        Proposal refresh = advice.Facts is { Topology.IsMemberListGuessed: true, MemberList: [_] }
+            ? advice.Commands.IfNoOtherMember(advice.Commands.ConfirmMemberList())
+            : advice.Commands.Refresh();
         return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, remove]
-            : [advice.Commands.Refresh(), add.If(ChangeIsUnwanted, $"{member} should be a member")];
+            : [refresh, add.If(ChangeIsUnwanted, $"{member} should be a member")];
     }
 
     private static IEnumerable<EtcdFinding> NotInTopology(Advice advice) =>

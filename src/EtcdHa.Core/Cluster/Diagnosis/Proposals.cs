@@ -108,7 +108,14 @@ internal sealed class Proposals(ClusterFacts facts)
     }
 
     public Proposal ConfirmMemberList()
-        => Refresh().With(ConfirmsMemberList, true) with { Description = "Confirm the member list, and go on with the present data." };
+    {
+        Proposal confirm =
+            Refresh().With(ConfirmsMemberList, true) with { Description = "Confirm the member list, and go on with the present data." };
+        EtcdMember[] dropped = [.. Topology.Members.Where(member => facts.View.Find(member) is null).Except(facts.Unremoved)];
+        return dropped.Length == 0
+            ? confirm
+            : confirm.Noting($"This removes {Names(dropped)} from the topology, which then matches the running cluster.");
+    }
 
     public Proposal IfOtherMember(Proposal proposal)
         => proposal.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");

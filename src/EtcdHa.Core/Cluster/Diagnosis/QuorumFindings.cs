@@ -49,7 +49,7 @@ internal static class QuorumFindings
     public static IEnumerable<EtcdFinding> OfGuessedMemberList(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        if (!facts.Topology.IsMemberListGuessed && !facts.HasOtherLeader)
+        if (!facts.MayLackMembers)
         {
             yield break;
         }
@@ -66,13 +66,22 @@ internal static class QuorumFindings
         {
             { IsSplit: true } => [],
             { HasQuorum: false } => UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice),
+
+            // There is no guess to confirm. The finding about the break has the steps.
+            { Topology.IsMemberListGuessed: false } => [],
             _ => isEmpty ? [.. RestoreAdvice.Of(advice), advice.Commands.ConfirmMemberList()] : [advice.Commands.ConfirmMemberList()],
         };
-        string evidence = facts.HasOtherLeader
-            ? $"the member list is incomplete: {names} has heard from a leader that is not in the topology."
-            : $"the member list is a guess, so the cluster may have other members besides {names}.";
+        string evidence = facts switch
+        {
+            { HasOtherLeader: true } => $"the member list is incomplete: {names} has heard from a leader that is not in the topology.",
+            { HadOtherMembers: true } => $"the member list may be incomplete: a backup has other members besides {names}.",
+            _ => $"the member list is a guess, so the cluster may have other members besides {names}.",
+        };
+
+        // After a break, the other nodes may still have the data. The recovery options of healthy members show only critical findings.
+        bool servesItsData = facts.HasQuorum && !isEmpty && facts.Break is null;
         yield return advice.Finding(
-            MemberListGuessed, facts.HasQuorum && !isEmpty ? Warning : Critical, null, evidence + state,
+            MemberListGuessed, servesItsData ? Warning : Critical, null, evidence + state,
             alone.Select(advice.Commands.IfNoOtherMember).Prepend(advice.Commands.ImportFromOtherNode()));
     }
 
@@ -109,7 +118,7 @@ internal static class QuorumFindings
     public static IEnumerable<EtcdFinding> OfQuorumLoss(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        if (facts.HasQuorum || facts.Topology.IsMemberListGuessed || facts.HasOtherLeader)
+        if (facts.HasQuorum || facts.MayLackMembers)
         {
             yield break;
         }

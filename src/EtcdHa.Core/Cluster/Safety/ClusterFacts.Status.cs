@@ -134,6 +134,17 @@ internal sealed partial record ClusterFacts
     public IEnumerable<EtcdMember> UnreachableOutsideList
         => Unreachable.Where(member => MemberList is [_] && View.Find(member) is null && View.Endpoint is not null && !HasRemoved(null));
 
+    /// <summary>Whether one node of a stacked cluster runs a cluster of one, and all other nodes of the topology have no data.</summary>
+    public bool IsAloneBesideEmptyNodes => Topology is { ManagedBy: EtcdManager.Kubeadm, Members.Count: > 1 } && MemberList is [_]
+        && Topology.Members.Count(member => EntryAt(member) is null && HostOf(member) is { ClusterId: null }) == Topology.Members.Count - 1;
+
+    /// <summary>
+    /// Whether all nodes have lost their data, and kubeadm's first node has started again alone. A cluster that has shrunk on purpose
+    /// looks the same, but its database lists the removed members.
+    /// </summary>
+    public bool HasStartedAlone => IsAloneBesideEmptyNodes
+        && View.Endpoint is { } serving && HostOf(serving)?.StoredMembers is { Removed.Count: 0 };
+
     /// <summary>Whether other members contradict the member list, so that it cannot show the topology to be outdated.</summary>
     public bool IsMemberListDisputed => IsSplit || Unremoved.Any();
 
@@ -158,6 +169,13 @@ internal sealed partial record ClusterFacts
     public bool HasOtherLeader => Topology.Members.Count == 1 && !HasQuorum
         && (Health.Any(row => row.LeaderId is not null && row.LeaderId != row.MemberId)
             || OwnHosts.Any(host => EtcdLog.ReportsOtherLeader(host.Log)));
+
+    /// <summary>Whether the topology's only member has had a break, and a backup shows that the cluster had more members.</summary>
+    public bool HadOtherMembers => Topology.Members.Count == 1 && Break is not null
+        && Snapshots.Any(snapshot => snapshot.Content.Members.Count > 1 && Identity.Owns(snapshot.Identity) == Ownership.Ours);
+
+    /// <summary>Whether the cluster may have members that the topology lacks.</summary>
+    public bool MayLackMembers => Topology.IsMemberListGuessed || HasOtherLeader || HadOtherMembers;
 
     /// <summary>The results of the health checks, without those that a member of another cluster answered.</summary>
     public IEnumerable<EtcdEndpointHealth> Health => Quorum.Members.Select(m => m.Health).OfType<EtcdEndpointHealth>()

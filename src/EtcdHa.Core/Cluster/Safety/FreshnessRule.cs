@@ -22,7 +22,7 @@ internal static class FreshnessRule
     /// </summary>
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
-        string[] moved = facts.WithoutData.Count() >= facts.Majority ? [.. MemberDifferences(facts)] : [];
+        string[] moved = facts.WithoutData.Count() >= facts.Majority ? [.. NewerMembers(facts, request)] : [];
         string[] newer = [.. moved, .. Unlisted(facts), .. OnOtherHosts(facts)];
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop or Migrate) ? Stale(facts, string.Join("; ", newer)) : null;
     }
@@ -83,6 +83,10 @@ internal static class FreshnessRule
             ? $"the hosts have cluster ID {newer.Key}, and the topology has {facts.ClusterId ?? "a different ID"}"
             : null;
     }
+
+    // The member list of a node that has started alone is older than the topology, and a restore brings the other members back.
+    private static IEnumerable<string> NewerMembers(ClusterFacts facts, ChangeRequest request)
+        => request.Operation is Restore && facts.HasStartedAlone ? [] : MemberDifferences(facts);
 
     private static IEnumerable<string> Unlisted(ClusterFacts facts)
         => facts.UnlistedMembers.Select(member => $"cluster member {member} is not in the topology");
@@ -168,7 +172,7 @@ internal static class FreshnessRule
 
     private static IEnumerable<string> Members(ClusterFacts facts, ChangeRequest request) => request.Operation switch
     {
-        Restore when request.RollsBack => MemberDifferences(facts),
+        Restore when request.RollsBack => NewerMembers(facts, request),
         Auxiliary or Restore or Migrate => [],
 
         // Compare only the names. The peer URLs may differ after an interrupted membership change, so the command checks them itself.

@@ -1,4 +1,6 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.EtcdActionCondition;
@@ -10,6 +12,8 @@ public sealed class GuessedMemberListTests
 {
     private static readonly ClusterFacts Known = ModelFacts.Of(new([new(Role.Voter, Data.Empty, Pod.Exited)]) { IsStacked = true });
     private static readonly ClusterFacts Guessed = Known with { Topology = Known.Topology with { IsMemberListGuessed = true } };
+    private static readonly ModelHost Wiped = new(Role.Removed, Data.Empty, Pod.Exited);
+    private static readonly ClusterFacts BesideWiped = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped]) { IsStacked = true });
 
     [Fact]
     public void The_status_claims_no_lost_quorum_and_asks_about_other_nodes_first()
@@ -48,6 +52,66 @@ public sealed class GuessedMemberListTests
         EtcdClusterStatus status = ClusterStatus.Of(Known.WithHosts(host => host with { Log = "tocommit(317) is out of range" }));
 
         Assert.Equal([OtherMemberExists, NoOtherMemberExists | NoNewerCopyExists], status.NextSteps.Select(step => step.Condition));
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 3)]
+    public void A_first_node_with_new_data_is_asked_about_other_nodes_before_that_data_is_kept(bool isGuessed, int membersInBackup)
+    {
+        ClusterFacts alone = ModelFacts.Of(new([ModelHost.Healthy]) { IsStacked = true });
+        SavedSnapshot backup = alone.Snapshots[0];
+        EtcdSnapshotMember[] saved = [.. Enumerable.Range(0, membersInBackup).Select(i => new EtcdSnapshotMember($"{i + 1}", $"infra{i}"))];
+        ClusterFacts startedAgain = alone with
+        {
+            Topology = alone.Topology with { IsMemberListGuessed = isGuessed },
+            Snapshots = [backup with { Content = backup.Content with { Members = saved } }],
+            UidKeys = alone.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 30)),
+        };
+
+        EtcdAction keep = ClusterStatus.Of(startedAgain).NextSteps.Single(step => step.Cmdlet == "Confirm-EtcdClusterData");
+
+        Assert.StartsWith("Import-EtcdCluster <other node> ", RecoveryOptions.Of(startedAgain)[0].Command, StringComparison.Ordinal);
+        Assert.Equal(NoOtherMemberExists | PresentDataIsWanted, keep.Condition);
+    }
+
+    [Fact]
+    public void Wiped_nodes_beside_a_cluster_of_one_are_dropped_only_by_the_refresh_that_ends_the_guess()
+    {
+        ClusterFacts facts = BesideWiped with { Topology = BesideWiped.Topology with { IsMemberListGuessed = true } };
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+
+        EtcdAction refresh = Assert.Single(status.NextSteps, step => step.Command.Contains(" -Refresh", StringComparison.Ordinal));
+        Assert.EndsWith(" -ConfirmMemberList", refresh.Command, StringComparison.Ordinal);
+        Wording.Mentions(refresh.Description, "removes infra1, infra2");
+    }
+
+    [Fact]
+    public void Wiped_nodes_beside_a_cluster_of_one_are_restored_only_if_its_database_shows_that_it_never_removed_them()
+    {
+        RestoreRequest rollback = new(BesideWiped.Topology.Members) { RollsBack = true };
+
+        Assert.Null(SafetyRules.Refusal(BesideWiped.WithHosts(host => host with { StoredMembers = new([], []) }), rollback));
+        Assert.Equal(EtcdError.LocalStateStale, SafetyRules.Refusal(BesideWiped, rollback)?.Id);
+        Assert.Equal(
+            EtcdError.LocalStateStale,
+            SafetyRules.Refusal(BesideWiped.WithHosts(host => host with { StoredMembers = null }), rollback)?.Id);
+    }
+
+    [Fact]
+    public void After_all_nodes_were_wiped_the_restore_is_advised_and_every_other_step_has_a_condition()
+    {
+        ClusterFacts facts = BesideWiped.WithHosts(host => host with { StoredMembers = new([], []), Records = [] }) with
+        {
+            Topology = BesideWiped.Topology with { IsMemberListGuessed = true },
+            UidKeys = BesideWiped.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 30)),
+        };
+
+        EtcdFinding loss = ClusterStatus.Of(facts).Findings.Single(finding => finding.Id == EtcdFindingId.ClusterDataLost);
+
+        Assert.Contains(loss.Actions, step => step.Cmdlet == "Restore-EtcdCluster");
+        Assert.DoesNotContain(loss.Actions, step => step.Condition == None);
     }
 
     [Fact]

@@ -7,9 +7,9 @@ namespace EtcdHa.Lab.Tests.Sequences;
 /// <summary>Reads the module's status and recommendations, as an operator would.</summary>
 internal sealed class Advice(Workstation workstation)
 {
-    /// <summary>The first command of Get-EtcdRecoveryOption; null if there is none.</summary>
-    public string? RecoveryOption() => Query($"(T | Get-EtcdRecoveryOption -BackupPath '{workstation.Backups}').Command")
-        .FirstOrDefault(command => command.Length > 0);
+    /// <summary>The commands of Get-EtcdRecoveryOption, in order.</summary>
+    public IEnumerable<string> RecoveryOptions() => Query($"(T | Get-EtcdRecoveryOption -BackupPath '{workstation.Backups}').Command")
+        .Where(command => command.Length > 0);
 
     public bool IsOk() => Query($"(Get-EtcdCluster ./etcd.yaml -Timeout 4 -BackupPath '{workstation.Backups}').State") is ["Ok"];
 

@@ -7,6 +7,7 @@ namespace EtcdHa.Lab.Tests.Sequences;
 internal sealed partial class SequenceRun : IDisposable
 {
     private const int MaxAdvisedCommands = 5;
+    private const string OtherNode = "<other node>";
 
     private readonly Workstation _workstation;
     private readonly InjectedFaults _faults;
@@ -102,7 +103,7 @@ internal sealed partial class SequenceRun : IDisposable
             Step.Import => Import(step),
             Step.Rehearsal => _rehearsal.Run(number),
             Step.Timer => RunTimers(),
-            Step.Advice => $"{_runner.Execute(step, _advice.RecoveryOption)} {FirstCmdlet()}",
+            Step.Advice => $"{_runner.Execute(step, FirstRecoveryOption)} {FirstCmdlet()}",
             _ when Commands.Find(step.Name) is { } command => RunCommand(command, step, number),
             _ => Inject(step),
         };
@@ -147,6 +148,14 @@ internal sealed partial class SequenceRun : IDisposable
     }
 
     private string FirstCmdlet() => Cmdlet().Match(_runner.Transcript.FirstOrDefault() ?? "").Value;
+
+    private string? FirstRecoveryOption()
+        => _advice.RecoveryOptions().Select(WithOtherNode)
+            .FirstOrDefault(command => !command.Contains(OtherNode, StringComparison.Ordinal));
+
+    private string WithOtherNode(string command) => Now.MissingFrom(_workstation.Topology) is { } other
+        ? command.Replace(OtherNode, OperatorFolder.SshTarget(other), StringComparison.Ordinal)
+        : command;
 
     private bool IsHealthy(Observation now) => now.Problem(_workstation.Topology) is null;
 
@@ -289,9 +298,7 @@ internal sealed partial class SequenceRun : IDisposable
             }
 
             Observation before = Now;
-            string command = before.MissingFrom(_workstation.Topology) is { } other
-                ? next.Command.Replace("<other node>", OperatorFolder.SshTarget(other), StringComparison.Ordinal)
-                : next.Command;
+            string command = WithOtherNode(next.Command);
             CommandResult result = _runner.Execute(new(Step.Recover), () => command);
 
             // A member can recover by itself between the advice and the command. The command is then right to refuse.
