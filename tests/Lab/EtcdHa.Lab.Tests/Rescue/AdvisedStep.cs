@@ -7,7 +7,9 @@ namespace EtcdHa.Lab.Tests.Rescue;
 internal sealed partial record AdvisedStep(EtcdAction Action)
 {
     /// <summary>Equal for a step that comes back unchanged.</summary>
-    public string Text => Action.Command.Length > 0 ? Action.Command : Action.Description;
+    /// <remarks>An import from another node always has the same placeholder. Only its question shows which nodes are meant.</remarks>
+    public string Text
+        => Action is { Command.Length: > 0, Condition: not EtcdActionCondition.OtherMemberExists } ? Action.Command : Action.Description;
 
     public bool IsRestore => Action.Cmdlet == "Restore-EtcdCluster" || Says("snapshot restore /");
 
