@@ -109,12 +109,16 @@ internal static partial class TerminalText
     /// </summary>
     /// <param name="text">The message.</param>
     /// <param name="firstColumn">The length of the label that PowerShell prints before the message.</param>
-    public static string ForConsole(string text, int firstColumn = 0)
-        => ConsoleWidth is { } width ? WrapProse(text, width, firstColumn) : text;
+    public static string ForConsole(string text, int firstColumn = 0) => WrapProse(text, ConsoleWidth, firstColumn);
 
-    /// <summary>Breaks the lines of a text at spaces. A command stays on one line, so that it can be pasted.</summary>
-    public static string WrapProse(string text, int width, int firstColumn)
+    /// <summary>Breaks the lines of a text at spaces, unless the width is null. A command stays on one line, for pasting.</summary>
+    public static string WrapProse(string text, int? width, int firstColumn)
     {
+        if (width is null)
+        {
+            return text;
+        }
+
         var wrapped = new StringBuilder();
         int column = firstColumn;
         foreach (string line in text.Split('\n'))

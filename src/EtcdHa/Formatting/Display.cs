@@ -186,8 +186,8 @@ public static class Display
     public static string LastCell(string? text, int column, PSHost host)
     {
         bool wrapsWords = CultureInfo.CurrentCulture.TwoLetterISOLanguageName is "en" or "de" or "es" or "fr" or "it";
-        int? room = LineWidth(host) - column;
-        if (text is null || wrapsWords || room is not >= MinCellWidth)
+        int? room = wrapsWords ? null : LineWidth(host) - column;
+        if (text is null || room is not >= MinCellWidth)
         {
             return text ?? "";
         }
@@ -197,10 +197,7 @@ public static class Display
 
     /// <summary>Formats a plan for display, as a list of text lines.</summary>
     public static IReadOnlyList<string> Plan(EtcdPlan plan, PSHost host)
-    {
-        string text = PlanText.Of(plan);
-        return (LineWidth(host) is { } width ? TerminalText.WrapProse(text, width, firstColumn: 0) : text).Split('\n');
-    }
+        => TerminalText.WrapProse(PlanText.Of(plan), LineWidth(host), firstColumn: 0).Split('\n');
 
     /// <summary>Formats a preflight finding, with the remedy for a warning or an error.</summary>
     public static string FindingAndRemedy(EtcdHostCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
