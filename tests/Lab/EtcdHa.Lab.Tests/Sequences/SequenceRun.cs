@@ -122,6 +122,9 @@ internal sealed partial class SequenceRun : IDisposable
     [GeneratedRegex(@"\w+-Etcd(?!Topology)\w+", RegexOptions.None, 1000)]
     private static partial Regex Cmdlet();
 
+    [GeneratedRegex("Confirm-EtcdClusterData | -Refresh .*-ConfirmMemberList")]
+    private static partial Regex KeepsPresentData();
+
     // Members without a manifest or data cannot return, and neither can the others if they are too few.
     private static bool IsSettled(Observation now)
     {
@@ -149,8 +152,9 @@ internal sealed partial class SequenceRun : IDisposable
 
     private string FirstCmdlet() => Cmdlet().Match(_runner.Transcript.FirstOrDefault() ?? "").Value;
 
+    // The operator of a sequence never keeps a cluster that has started empty.
     private string? FirstRecoveryOption()
-        => _advice.RecoveryOptions().Select(WithOtherNode)
+        => _advice.RecoveryOptions().Where(command => Now.ServesData || !KeepsPresentData().IsMatch(command)).Select(WithOtherNode)
             .FirstOrDefault(command => !command.Contains(OtherNode, StringComparison.Ordinal));
 
     private string WithOtherNode(string command) => Now.MissingFrom(_workstation.Topology) is { } other
