@@ -10631,7 +10631,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ConfirmMemberList</maml:name>
           <maml:description>
-            <maml:para>With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable members that etcd does not list.</maml:para>
+            <maml:para>With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable or wiped members that etcd does not list.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10809,7 +10809,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ConfirmMemberList</maml:name>
         <maml:description>
-          <maml:para>With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable members that etcd does not list.</maml:para>
+          <maml:para>With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable or wiped members that etcd does not list.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>

@@ -26,7 +26,7 @@ public enum EtcdFindingId
 
     /// <summary>
     /// The cluster has a quorum, but its history has a break: it has gone back in time, or has lost its UID key. This is a loss of data, or
-    /// a rollback on purpose.
+    /// a rollback on purpose. It is also reported if one stacked node runs alone beside wiped nodes that it has never removed.
     /// </summary>
     ClusterDataLost,
 

@@ -137,7 +137,7 @@ internal sealed class Advice(ClusterFacts facts)
             return danger?.Id switch
             {
                 null => proposal.ByHand(ManagerRule.Instructions(facts, other)),
-                EtcdError.LocalStateStale => Allowed(Commands.Refresh()),
+                EtcdError.LocalStateStale => Allowed(Commands.AcceptRunningMembers()),
                 _ => null,
             };
         }
@@ -167,7 +167,8 @@ internal sealed class Advice(ClusterFacts facts)
         {
             null when LacksCaKey(request) => WithCaKey(proposal),
             null => preparation is null ? proposal : proposal.After($"{proposal.Description} {preparation}"),
-            EtcdError.LocalStateStale or EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped => Allowed(Commands.Refresh()),
+            EtcdError.LocalStateStale => Allowed(Commands.AcceptRunningMembers()),
+            EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped => Allowed(Commands.Refresh()),
             _ => null,
         };
     }

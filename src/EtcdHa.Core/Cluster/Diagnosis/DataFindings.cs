@@ -32,16 +32,11 @@ internal static class DataFindings
     public static IEnumerable<EtcdFinding> OfDataLoss(Advice advice)
     {
         ClusterFacts facts = advice.Facts;
-        if (facts.Break is { } broken)
+        if (facts.MayHaveLostData)
         {
-            Proposal keep = advice.Commands.KeepData().If(
-                EtcdActionCondition.PresentDataIsWanted, "the rollback was on purpose, or the earlier data is not needed");
-
-            // The cmdlet would need a refresh first. That drops the wiped nodes, so it must not come before a restore without a question.
-            if (facts.HasStartedAlone && !advice.IsAllowed(keep))
-            {
-                keep = advice.Commands.ConfirmMemberList().Preparing(keep);
-            }
+            Proposal keep = facts.HasStartedAlone
+                ? advice.Commands.AcceptRunningMembers()
+                : Proposals.IfPresentDataIsWanted(advice.Commands.KeepData());
 
             // A member that is down may have the earlier data, so the cmdlet needs all members.
             if (!advice.Allowed([keep]).Any() && !facts.Topology.Members.Any(facts.HoldsLostData))
@@ -51,9 +46,11 @@ internal static class DataFindings
 
             IEnumerable<Proposal> steps =
                 RestoreAdvice.Of(advice).Prepend(keep).OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep);
+            string evidence = facts.Break?.Evidence
+                ?? $"{facts.View.Endpoint} is its only member, although it has never removed one, and the other nodes have no data";
             yield return advice.Finding(
                 ClusterDataLost, Critical, null,
-                $"the cluster may have lost data: {broken.Evidence}. It now has {RestoreAdvice.PresentData(facts)}{ExpiryWarning(facts)}",
+                $"the cluster may have lost data: {evidence}. It now has {RestoreAdvice.PresentData(facts)}{ExpiryWarning(facts)}",
                 facts.MayLackMembers ? steps.Select(advice.Commands.IfNoOtherMember) : steps);
         }
         else if (facts is { UidKeyError: { } error, UidKeys.Count: 0 } && !AccessFindings.IsAuthError(error))

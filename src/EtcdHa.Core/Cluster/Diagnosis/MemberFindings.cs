@@ -307,6 +307,12 @@ internal static class MemberFindings
             ];
         }
 
+        // The finding about the lost data has the steps for all nodes together.
+        if (advice.Facts is { HasStartedAlone: true, MayHaveLostData: true })
+        {
+            return [];
+        }
+
         Proposal add = advice.Commands.Repair(member) with { Description = $"Add {member} to the cluster again." };
 
         // --force-new-cluster also removes members that have newer data. Such a member is never contacted, so its log shows no removal.
@@ -321,7 +327,7 @@ internal static class MemberFindings
         // A cluster of one cannot confirm a guess. After a refresh, the status would advise an import from the member that it has dropped.
         Proposal refresh = advice.Facts is { Topology.IsMemberListGuessed: true, MemberList: [_] }
             ? advice.Commands.IfNoOtherMember(advice.Commands.ConfirmMemberList())
-            : advice.Commands.Refresh();
+            : advice.Commands.AcceptRunningMembers();
         return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, remove]
             : [refresh, add.If(ChangeIsUnwanted, $"{member} should be a member")];
     }

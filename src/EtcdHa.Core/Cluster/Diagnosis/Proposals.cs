@@ -70,6 +70,9 @@ internal sealed class Proposals(ClusterFacts facts)
         "data that only the other members have; it is renamed, not deleted", EtcdActionCondition.DataIsUnwanted,
         $"{member} has the correct data, and the data of the other members is not needed");
 
+    public static Proposal IfPresentDataIsWanted(Proposal proposal)
+        => proposal.If(EtcdActionCondition.PresentDataIsWanted, "the rollback was on purpose, or the earlier data is not needed");
+
     public Proposal Refresh()
     {
         const string Description =
@@ -116,6 +119,14 @@ internal sealed class Proposals(ClusterFacts facts)
             ? confirm
             : confirm.Noting($"This removes {Names(dropped)} from the topology, which then matches the running cluster.");
     }
+
+    /// <summary>Returns the refresh after which the topology lists only the members of the running cluster.</summary>
+    public Proposal AcceptRunningMembers() => facts switch
+    {
+        { HasStartedAlone: false } => Refresh(),
+        { MayHaveLostData: true } => IfPresentDataIsWanted(ConfirmMemberList()),
+        _ => ConfirmMemberList(),
+    };
 
     public Proposal IfOtherMember(Proposal proposal)
         => proposal.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");

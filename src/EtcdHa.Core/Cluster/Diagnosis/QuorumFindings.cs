@@ -67,8 +67,8 @@ internal static class QuorumFindings
             { IsSplit: true } => [],
             { HasQuorum: false } => UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice),
 
-            // There is no guess to confirm. The finding about the break has the steps.
-            { Topology.IsMemberListGuessed: false } => [],
+            // The finding about the lost data has the steps.
+            { Topology.IsMemberListGuessed: false } or { HasStartedAlone: true, MayHaveLostData: true } => [],
             _ => isEmpty ? [.. RestoreAdvice.Of(advice), advice.Commands.ConfirmMemberList()] : [advice.Commands.ConfirmMemberList()],
         };
         string evidence = facts switch
@@ -79,7 +79,7 @@ internal static class QuorumFindings
         };
 
         // After a break, the other nodes may still have the data. The recovery options of healthy members show only critical findings.
-        bool servesItsData = facts.HasQuorum && !isEmpty && facts.Break is null;
+        bool servesItsData = facts.HasQuorum && !isEmpty && !facts.MayHaveLostData;
         yield return advice.Finding(
             MemberListGuessed, servesItsData ? Warning : Critical, null, evidence + state,
             alone.Select(advice.Commands.IfNoOtherMember).Prepend(advice.Commands.ImportFromOtherNode()));

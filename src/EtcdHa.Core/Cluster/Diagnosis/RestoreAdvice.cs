@@ -66,12 +66,13 @@ internal static class RestoreAdvice
         return facts.OwnerOf(saved) == Ownership.Ours ? restore : restore.With(Proposals.SourceCluster, saved.Identity.Name);
     }
 
-    /// <summary>Describes the data that a cluster with a break serves.</summary>
+    /// <summary>Describes the data that a cluster serves after a loss.</summary>
     public static string PresentData(ClusterFacts facts)
     {
-        ServedData? data = facts.UidKeys.Where(key => key.Value.Revision == facts.Break!.Revision)
+        long revision = facts.Break?.Revision ?? facts.UidKeys.Values.Max(key => key.Revision);
+        ServedData? data = facts.UidKeys.Where(key => key.Value.Revision == revision)
             .Select(key => facts.Served.GetValueOrDefault(key.Key.Name)).FirstOrDefault();
-        return data?.ToString() ?? string.Create(CultureInfo.InvariantCulture, $"revision {facts.Break!.Revision}");
+        return data?.ToString() ?? string.Create(CultureInfo.InvariantCulture, $"revision {revision}");
     }
 
     private static Proposal? Prerequisite(Advice advice)
@@ -230,7 +231,7 @@ internal static class RestoreAdvice
                 "no side has the correct data");
         }
 
-        return facts.Break is null
+        return !facts.MayHaveLostData
             ? restore.Discarding(writes, EtcdActionCondition.NoNewerCopyExists, "you have no newer copy of the data")
             : restore.Discarding(
                 $"{writes}, and the present data ({PresentData(facts)}), which is saved as a snapshot",
@@ -249,7 +250,7 @@ internal static class RestoreAdvice
         IEnumerable<Source> sources =
         [
             .. from host in Survivors(facts)
-               where !facts.IsSplit && !IsDoubtful(facts, host)
+               where !facts.IsSplit && !facts.HasStartedAlone && !IsDoubtful(facts, host)
                let copy = facts.RevisionOf(host)!
                where loss is null || copy.HasUidKey == true || copy.Revision > loss.Revision
                where copy.Revision > KnownRevision.Empty || !facts.Topology.IsMemberListGuessed

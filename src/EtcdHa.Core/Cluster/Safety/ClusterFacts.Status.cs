@@ -151,11 +151,17 @@ internal sealed partial record ClusterFacts
     /// <summary>The break in the running cluster's history; null if there is none.</summary>
     public TimelineBreak? Break => HasQuorum && !UidKeys.Keys.All(IsForeign) ? History.BreakOf(Quorum.ClusterId, UidKeys) : null;
 
+    /// <summary>
+    /// Whether the running cluster may lack data that it had. A node that has started alone shows this without any record or backup,
+    /// unless it has the UID key: then someone has restored it by hand.
+    /// </summary>
+    public bool MayHaveLostData => Break is not null || (HasStartedAlone && UidKeys.Values.Any(key => !History.HasKey(key)));
+
     /// <summary>Whether the hosts run this cluster as it was before the restore that gave the topology its cluster ID.</summary>
     public bool IsReverted => IsOtherCluster && RunningClusterId is { } running && ClusterId is { } id && Timelines.IsBefore(running, id);
 
     /// <summary>Whether a restore must stop members that serve clients.</summary>
-    public bool NeedsRollback => IsSplit || Break is not null || (Topology.IsMemberListGuessed && HasQuorum);
+    public bool NeedsRollback => IsSplit || MayHaveLostData || (Topology.IsMemberListGuessed && HasQuorum);
 
     public EtcdQuorum Quorum => View.Quorum;
 

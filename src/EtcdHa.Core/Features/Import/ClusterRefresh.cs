@@ -161,12 +161,18 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         // An unreachable host shows nothing, but a cluster that has shrunk to one member has removed others, or was restored.
         bool mayHaveStartedAgain = Given.Members.Count > 1 && !StoredMembers.ShowRemoval(stored, listed.Length, memberId: null)
             && timeline?.IsRestoredSince(Given.ClusterId ?? "") != true && !ConfirmsMemberList;
+
+        // After all nodes were wiped, kubeadm's first node starts alone. The other nodes may be the only evidence of that.
+        bool areAllWiped = Given.ManagedBy == EtcdManager.Kubeadm && stored is not null && unlisted.Length == Given.Members.Count - 1
+            && unlisted.All(member => Survey.HostAt(member.Address) is { ClusterId: null });
         FoundMember[] kept =
         [
             .. outside.Where(host => answers.GetValueOrDefault(host.Via)?.HasQuorum == true || !HasLeft(host))
                 .Select(host => new FoundMember(EtcdClusterMember.At(host.Name!, host.PeerUrl!), host.Via, host)),
-            .. unlisted.Where(member => mayHaveStartedAgain && Survey.HostAt(member.Address) is null)
-                .Select(member => new FoundMember(EtcdClusterMember.At(member.Name, member.PeerUrl(Given)), member, null)),
+            .. from member in unlisted
+               where mayHaveStartedAgain && (areAllWiped || Survey.HostAt(member.Address) is null)
+               let entry = EtcdClusterMember.At(member.Name, member.PeerUrl(Given))
+               select new FoundMember(entry, member, HostByIdentity(entry, [listed[0].Entry, entry], witness.ClusterId!)),
         ];
         Warnings.AddRange(kept.Select(member => $"{member.Via} is not in the member list, but was never removed, so the topology keeps it. "
             + "Run Get-EtcdCluster for the next steps."));

@@ -116,8 +116,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     public string? SourceCluster { get; set; }
 
     /// <summary>
-    /// With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable members that etcd does not
-    /// list.
+    /// With -Refresh, confirms that the cluster has no other members. It ends a guess, and drops unreachable or wiped members that etcd
+    /// does not list.
     /// </summary>
     [Parameter(ParameterSetName = RefreshSet)]
     public SwitchParameter ConfirmMemberList { get; set; }

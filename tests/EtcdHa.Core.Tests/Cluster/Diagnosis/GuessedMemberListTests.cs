@@ -114,6 +114,39 @@ public sealed class GuessedMemberListTests
         Assert.DoesNotContain(loss.Actions, step => step.Condition == None);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Wiped_nodes_that_were_never_removed_show_a_loss_of_data_without_any_record_or_backup(bool isGuessed)
+    {
+        ClusterFacts facts = BesideWiped.WithHosts(host => host with { StoredMembers = new([], []), Records = [] }) with
+        {
+            Topology = BesideWiped.Topology with { IsMemberListGuessed = isGuessed },
+            UidKeys = BesideWiped.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, 1_000_000)),
+            Snapshots = [],
+        };
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+
+        Assert.Null(facts.Break);
+        Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.ClusterDataLost);
+        EtcdAction restore = Assert.Single(status.NextSteps, step => step.Cmdlet == "Restore-EtcdCluster");
+        Wording.Mentions(restore.Command, "<snapshot>", "-Rollback");
+        Assert.True(restore.Condition.HasFlag(EarlierDataIsWanted));
+        EtcdAction keep = Assert.Single(status.NextSteps, step => step.Command.Contains(" -Refresh", StringComparison.Ordinal));
+        Assert.True(keep.Condition.HasFlag(PresentDataIsWanted));
+    }
+
+    [Fact]
+    public void A_node_that_has_the_data_beside_wiped_nodes_shows_no_loss_and_gets_the_refresh_that_drops_them()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(BesideWiped.WithHosts(host => host with { StoredMembers = new([], []) }));
+
+        Assert.DoesNotContain(status.Findings, finding => finding.Id == EtcdFindingId.ClusterDataLost);
+        EtcdAction refresh = Assert.Single(status.NextSteps, step => step.Command.Contains(" -Refresh", StringComparison.Ordinal));
+        Assert.EndsWith(" -ConfirmMemberList", refresh.Command, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_cluster_without_an_ID_counts_as_installed_if_its_host_has_a_record()
     {

@@ -56,6 +56,27 @@ public sealed class SurvivorTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void A_refresh_keeps_wiped_nodes_beside_a_first_node_that_has_started_again_until_the_list_is_confirmed()
+    {
+        RescueCase row = new("", Shape.ThreeStacked, Fault.WipedData, [2, 1, 0], From: 2, Snapshot: true);
+        using var cluster = new RescueCluster(row);
+        cluster.Build(clusters);
+        using var folder = OperatorFolder.Import(cluster.Root + "/operator", "");
+        var witness = new Witness(cluster);
+        new Incident(row, cluster, witness).Happen();
+        Assert.Single(LabClock.Poll(60, witness.HealthyClusters, found => found.Count == 1));
+
+        // A colleague has only the topology.
+        folder.Succeed("Remove-Item etcd-staging -Recurse -Force; T | Import-EtcdCluster -Refresh");
+
+        EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+        Assert.Equal(3, status.Topology.Members.Count);
+        Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.ClusterDataLost);
+        folder.Succeed(status.NextSteps.First(step => step.Condition == EtcdActionCondition.PresentDataIsWanted).Command);
+        Assert.Equal(1, folder.Succeed("(T).Members.Count").As<int>().Single());
+    }
+
+    [LabFact]
     public void A_member_that_answers_under_its_name_from_another_host_shows_that_the_topology_is_outdated()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
