@@ -14,7 +14,7 @@ public enum EtcdFindingId
 
     /// <summary>
     /// The cluster may have members that the topology lacks: the import found no proof of the member list, the only member has heard
-    /// from another leader, or that member has had a break and a backup lists more members.
+    /// from another leader, or that member may have started again and a backup lists more members.
     /// </summary>
     MemberListGuessed,
 

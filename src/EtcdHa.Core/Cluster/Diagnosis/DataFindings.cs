@@ -47,7 +47,7 @@ internal static class DataFindings
             IEnumerable<Proposal> steps =
                 RestoreAdvice.Of(advice).Prepend(keep).OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep);
             string evidence = facts.Break?.Evidence
-                ?? $"{facts.View.Endpoint} is its only member, although it has never removed one, and the other nodes have no data";
+                ?? $"{facts.View.Endpoint} is its only member, although it has never removed one, and no other reachable node has data";
             yield return advice.Finding(
                 ClusterDataLost, Critical, null,
                 $"the cluster may have lost data: {evidence}. It now has {RestoreAdvice.PresentData(facts)}{ExpiryWarning(facts)}",

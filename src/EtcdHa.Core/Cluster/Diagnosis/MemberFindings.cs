@@ -297,20 +297,20 @@ internal static class MemberFindings
     // its data was removed with etcdctl, or by --force-new-cluster.
     private static IEnumerable<Proposal> NotInCluster(Advice advice, EtcdMember member, EtcdMemberState state)
     {
+        // The finding about the lost data has the steps for all nodes together.
+        if (advice.Facts.HasStartedAlone)
+        {
+            return advice.Facts.HostOf(member) is null ? [Proposals.Reconnect(member)] : [];
+        }
+
         if (advice.Facts.UnreachableOutsideList.Contains(member))
         {
-            Proposal drop = advice.Commands.ConfirmMemberList() with { Description = "Drop the unreachable members from the topology." };
+            Proposal drop = advice.Commands.ConfirmMemberList() with { Description = "Drop the members that etcd does not list." };
             return
             [
                 Proposals.Reconnect(member).Noting("The cluster has never removed that member, so it may have started again without data."),
                 drop.If(HostIsGone, $"{Proposals.HostsOf([.. advice.Facts.UnreachableOutsideList])} will not return"),
             ];
-        }
-
-        // The finding about the lost data has the steps for all nodes together.
-        if (advice.Facts is { HasStartedAlone: true, MayHaveLostData: true })
-        {
-            return [];
         }
 
         Proposal add = advice.Commands.Repair(member) with { Description = $"Add {member} to the cluster again." };

@@ -121,12 +121,18 @@ internal sealed class Proposals(ClusterFacts facts)
     }
 
     /// <summary>Returns the refresh after which the topology lists only the members of the running cluster.</summary>
-    public Proposal AcceptRunningMembers() => facts switch
+    public Proposal AcceptRunningMembers()
     {
-        { HasStartedAlone: false } => Refresh(),
-        { MayHaveLostData: true } => IfPresentDataIsWanted(ConfirmMemberList()),
-        _ => ConfirmMemberList(),
-    };
+        if (!facts.IsAloneBesideEmptyNodes)
+        {
+            return Refresh();
+        }
+
+        // An unfinished restore may have stopped the API servers of the nodes that this drops.
+        Proposal drop = ConfirmMemberList().Noting("To use those nodes again, reset and join them with kubeadm.")
+            .When(facts.Hosts.All(host => host.Restore is null));
+        return RestoreAdvice.IfHostsAreGone(facts, IfPresentDataIsWanted(drop));
+    }
 
     public Proposal IfOtherMember(Proposal proposal)
         => proposal.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");

@@ -67,8 +67,8 @@ internal static class QuorumFindings
             { IsSplit: true } => [],
             { HasQuorum: false } => UnfinishedRule.IsRestoring(facts) ? [] : Recovery(advice),
 
-            // The finding about the lost data has the steps.
-            { Topology.IsMemberListGuessed: false } or { HasStartedAlone: true, MayHaveLostData: true } => [],
+            // There is no guess to confirm, or the finding about the lost data has the steps.
+            { Topology.IsMemberListGuessed: false } or { HasStartedAlone: true } => [],
             _ => isEmpty ? [.. RestoreAdvice.Of(advice), advice.Commands.ConfirmMemberList()] : [advice.Commands.ConfirmMemberList()],
         };
         string evidence = facts switch
@@ -79,7 +79,7 @@ internal static class QuorumFindings
         };
 
         // After a break, the other nodes may still have the data. The recovery options of healthy members show only critical findings.
-        bool servesItsData = facts.HasQuorum && !isEmpty && !facts.MayHaveLostData;
+        bool servesItsData = facts.HasQuorum && !isEmpty && !facts.MayHaveLostData && !facts.HadOtherMembers;
         yield return advice.Finding(
             MemberListGuessed, servesItsData ? Warning : Critical, null, evidence + state,
             alone.Select(advice.Commands.IfNoOtherMember).Prepend(advice.Commands.ImportFromOtherNode()));

@@ -69,7 +69,11 @@ internal static class RestoreAdvice
     /// <summary>Describes the data that a cluster serves after a loss.</summary>
     public static string PresentData(ClusterFacts facts)
     {
-        long revision = facts.Break?.Revision ?? facts.UidKeys.Values.Max(key => key.Revision);
+        if ((facts.Break?.Revision ?? facts.UidKeys.Values.Max(key => (long?)key.Revision)) is not { } revision)
+        {
+            return "an unknown revision";
+        }
+
         ServedData? data = facts.UidKeys.Where(key => key.Value.Revision == revision)
             .Select(key => facts.Served.GetValueOrDefault(key.Key.Name)).FirstOrDefault();
         return data?.ToString() ?? string.Create(CultureInfo.InvariantCulture, $"revision {revision}");
@@ -261,9 +265,13 @@ internal static class RestoreAdvice
                    advice.Commands.RestoreFrom(key.Key), new(key.Value.Revision, $"the data of {key.Key}", history.Current), null),
             .. from snapshot in facts.Snapshots
                where facts.OwnerOf(snapshot) == Ownership.Ours && snapshot.Revision.Revision > KnownRevision.Empty
+               where !IsOfLoneNode(snapshot)
                select OfSnapshot(advice, snapshot, facts.RevisionOf(snapshot)),
         ];
         return [.. sources.Where(source => Helps(history, loss, source.Copy)).OrderByDescending(s => (history.RankOf(s.Copy), s.Index))];
+
+        // Without a break, only its member list shows that a backup has the present data instead of the earlier data.
+        bool IsOfLoneNode(SavedSnapshot saved) => loss is null && facts.HasStartedAlone && saved.Content.Members.Count == 1;
     }
 
     private static bool Helps(ClusterHistory history, TimelineBreak? loss, KnownRevision copy) => history.RelationOf(copy) switch

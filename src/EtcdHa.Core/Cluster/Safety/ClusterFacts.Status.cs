@@ -134,16 +134,16 @@ internal sealed partial record ClusterFacts
     public IEnumerable<EtcdMember> UnreachableOutsideList
         => Unreachable.Where(member => MemberList is [_] && View.Find(member) is null && View.Endpoint is not null && !HasRemoved(null));
 
-    /// <summary>Whether one node of a stacked cluster runs a cluster of one, and all other nodes of the topology have no data.</summary>
-    public bool IsAloneBesideEmptyNodes => Topology is { ManagedBy: EtcdManager.Kubeadm, Members.Count: > 1 } && MemberList is [_]
-        && Topology.Members.Count(member => EntryAt(member) is null && HostOf(member) is { ClusterId: null }) == Topology.Members.Count - 1;
-
     /// <summary>
-    /// Whether all nodes have lost their data, and kubeadm's first node has started again alone. A cluster that has shrunk on purpose
-    /// looks the same, but its database lists the removed members.
+    /// Whether one node of a stacked cluster runs a cluster of one that shows no removal, and the other reachable nodes have no data.
+    /// A cluster that has shrunk on purpose lists the removed members in its database.
     /// </summary>
-    public bool HasStartedAlone => IsAloneBesideEmptyNodes
-        && View.Endpoint is { } serving && HostOf(serving)?.StoredMembers is { Removed.Count: 0 };
+    public bool IsAloneBesideEmptyNodes => Topology.ManagedBy == EtcdManager.Kubeadm && MemberList is [_] && Hosts.Count > 1
+        && Topology.Members.Count(member => EntryAt(member) is null && HostOf(member)?.ClusterId is null) == Topology.Members.Count - 1
+        && View.Endpoint is not null && !HasRemoved(null);
+
+    /// <summary>Whether the database confirms that this node has started alone: without data, or after a restore by hand.</summary>
+    public bool HasStartedAlone => IsAloneBesideEmptyNodes && HostOf(View.Endpoint!)?.StoredMembers is not null;
 
     /// <summary>Whether other members contradict the member list, so that it cannot show the topology to be outdated.</summary>
     public bool IsMemberListDisputed => IsSplit || Unremoved.Any();
@@ -151,11 +151,8 @@ internal sealed partial record ClusterFacts
     /// <summary>The break in the running cluster's history; null if there is none.</summary>
     public TimelineBreak? Break => HasQuorum && !UidKeys.Keys.All(IsForeign) ? History.BreakOf(Quorum.ClusterId, UidKeys) : null;
 
-    /// <summary>
-    /// Whether the running cluster may lack data that it had. A node that has started alone shows this without any record or backup,
-    /// unless it has the UID key: then someone has restored it by hand.
-    /// </summary>
-    public bool MayHaveLostData => Break is not null || (HasStartedAlone && UidKeys.Values.Any(key => !History.HasKey(key)));
+    /// <summary>Whether the running cluster may lack data that it had.</summary>
+    public bool MayHaveLostData => Break is not null || HasStartedAlone;
 
     /// <summary>Whether the hosts run this cluster as it was before the restore that gave the topology its cluster ID.</summary>
     public bool IsReverted => IsOtherCluster && RunningClusterId is { } running && ClusterId is { } id && Timelines.IsBefore(running, id);
@@ -176,9 +173,12 @@ internal sealed partial record ClusterFacts
         && (Health.Any(row => row.LeaderId is not null && row.LeaderId != row.MemberId)
             || OwnHosts.Any(host => EtcdLog.ReportsOtherLeader(host.Log)));
 
-    /// <summary>Whether the topology's only member has had a break, and a backup shows that the cluster had more members.</summary>
-    public bool HadOtherMembers => Topology.Members.Count == 1 && Break is not null
-        && Snapshots.Any(snapshot => snapshot.Content.Members.Count > 1 && Identity.Owns(snapshot.Identity) == Ownership.Ours);
+    /// <summary>
+    /// Whether a backup shows more members than the topology's only one, which may have started again. A snapshot without a UID may not
+    /// show a break. It then counts if it lists that member's ID, which kubeadm's first node keeps when it starts again.
+    /// </summary>
+    public bool HadOtherMembers => Topology.Members.Count == 1 && Snapshots.Where(saved => saved.Content.Members.Count > 1).Any(
+        saved => (Break is not null && OwnerOf(saved) == Ownership.Ours) || (saved.Identity.Uid is null && ListsOnlyNode(saved)));
 
     /// <summary>Whether the cluster may have members that the topology lacks.</summary>
     public bool MayLackMembers => Topology.IsMemberListGuessed || HasOtherLeader || HadOtherMembers;
@@ -343,6 +343,9 @@ internal sealed partial record ClusterFacts
         Timeline? known = Timelines.Current?.Lineage.FirstOrDefault(timeline => timeline.ClusterId == host.ClusterId);
         return recorded is { IsOpen: true } ? recorded : known ?? recorded ?? (host.ClusterId is { } id ? new(id) : null);
     }
+
+    private bool ListsOnlyNode(SavedSnapshot saved) => Topology.ManagedBy == EtcdManager.Kubeadm && HasQuorum
+        && MemberList is [var only] && saved.Content.Members.Any(member => member.Id == only.Id);
 
     private bool HasRemoved(string? memberId)
         => StoredMembers.ShowRemoval(View.Endpoint is { } serving ? HostOf(serving)?.StoredMembers : null, Quorum.Members.Count, memberId);

@@ -163,8 +163,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             && timeline?.IsRestoredSince(Given.ClusterId ?? "") != true && !ConfirmsMemberList;
 
         // After all nodes were wiped, kubeadm's first node starts alone. The other nodes may be the only evidence of that.
-        bool areAllWiped = Given.ManagedBy == EtcdManager.Kubeadm && stored is not null && unlisted.Length == Given.Members.Count - 1
-            && unlisted.All(member => Survey.HostAt(member.Address) is { ClusterId: null });
+        bool areAllWiped = Given.ManagedBy == EtcdManager.Kubeadm && unlisted.Length == Given.Members.Count - 1
+            && unlisted.All(member => Survey.HostAt(member.Address)?.ClusterId is null);
         FoundMember[] kept =
         [
             .. outside.Where(host => answers.GetValueOrDefault(host.Via)?.HasQuorum == true || !HasLeft(host))

@@ -92,7 +92,7 @@ public sealed class GuessedMemberListTests
     {
         RestoreRequest rollback = new(BesideWiped.Topology.Members) { RollsBack = true };
 
-        Assert.Null(SafetyRules.Refusal(BesideWiped.WithHosts(host => host with { StoredMembers = new([], []) }), rollback));
+        Assert.Null(SafetyRules.Refusal(NeverRemoved(BesideWiped), rollback));
         Assert.Equal(EtcdError.LocalStateStale, SafetyRules.Refusal(BesideWiped, rollback)?.Id);
         Assert.Equal(
             EtcdError.LocalStateStale,
@@ -138,13 +138,61 @@ public sealed class GuessedMemberListTests
     }
 
     [Fact]
-    public void A_node_that_has_the_data_beside_wiped_nodes_shows_no_loss_and_gets_the_refresh_that_drops_them()
+    public void A_backup_of_a_node_that_has_started_alone_neither_ends_the_finding_nor_counts_as_the_earlier_data()
     {
-        EtcdClusterStatus status = ClusterStatus.Of(BesideWiped.WithHosts(host => host with { StoredMembers = new([], []) }));
+        SavedSnapshot backup = BesideWiped.Snapshots[0];
+        ClusterFacts facts = NeverRemoved(BesideWiped) with
+        {
+            Snapshots = [backup with { Content = backup.Content with { Members = [new("1", "infra0")] } }],
+        };
 
-        Assert.DoesNotContain(status.Findings, finding => finding.Id == EtcdFindingId.ClusterDataLost);
-        EtcdAction refresh = Assert.Single(status.NextSteps, step => step.Command.Contains(" -Refresh", StringComparison.Ordinal));
-        Assert.EndsWith(" -ConfirmMemberList", refresh.Command, StringComparison.Ordinal);
+        EtcdFinding loss = Assert.Single(ClusterStatus.Of(facts).Findings, finding => finding.Id == EtcdFindingId.ClusterDataLost);
+
+        Wording.Mentions(Assert.Single(loss.Actions, step => step.Cmdlet == "Restore-EtcdCluster").Command, "<snapshot>");
+    }
+
+    [Fact]
+    public void An_unreachable_node_beside_a_wiped_one_is_reconnected_before_any_data_is_chosen()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(NeverRemoved(BesideWiped with { Hosts = [.. BesideWiped.Hosts.Take(2)] }));
+
+        Assert.Equal(HostCanReturn, status.NextSteps[0].Condition);
+        Assert.Equal(
+            [HostIsGone | PresentDataIsWanted, HostIsGone | EarlierDataIsWanted],
+            status.NextSteps.Where(step => step.Cmdlet.Length > 0).Select(step => step.Condition));
+    }
+
+    [Fact]
+    public void Wiped_nodes_are_dropped_only_after_a_question_if_the_database_could_not_be_read()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(BesideWiped.WithHosts(host => host with { StoredMembers = null }));
+
+        Assert.Equal(PresentDataIsWanted, Assert.Single(status.NextSteps, step => step.Cmdlet == "Import-EtcdCluster").Condition);
+    }
+
+    [Fact]
+    public void Wiped_nodes_are_not_dropped_during_an_unfinished_restore()
+    {
+        ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped], Unfinished.RestorePrepared) { IsStacked = true });
+
+        EtcdClusterStatus status = ClusterStatus.Of(NeverRemoved(facts));
+
+        Assert.Contains(status.NextSteps, step => step.Cmdlet == "Restore-EtcdCluster");
+        Assert.DoesNotContain(status.NextSteps, step => step.Cmdlet == "Import-EtcdCluster");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_snapshot_without_a_UID_suggests_other_nodes_only_if_it_lists_the_running_members_ID(bool listsId)
+    {
+        ClusterFacts alone = ModelFacts.Of(new([ModelHost.Healthy]) { IsStacked = true });
+        EtcdSnapshotMember[] saved = [new(listsId ? alone.MemberList![0].Id : "abc", "infra0"), new("def", "infra1")];
+        SavedSnapshot plain = new(alone.Snapshots[0].Content with { Members = saved, ClusterUid = null });
+
+        IReadOnlyList<EtcdRecoveryOption> options = RecoveryOptions.Of(alone with { Snapshots = [plain] });
+
+        Assert.Equal(listsId, options.Any(option => option.Command.Contains("<other node>", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -169,4 +217,6 @@ public sealed class GuessedMemberListTests
         Assert.Equal(EtcdError.RestoreMemberListGuessed, request.Refusal(Guessed)?.Id);
         Assert.Null((request with { ConfirmsMemberList = true }).Refusal(Guessed));
     }
+
+    private static ClusterFacts NeverRemoved(ClusterFacts facts) => facts.WithHosts(host => host with { StoredMembers = new([], []) });
 }

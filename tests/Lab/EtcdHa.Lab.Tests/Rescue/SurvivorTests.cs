@@ -6,6 +6,8 @@ namespace EtcdHa.Lab.Tests.Rescue;
 [Collection<OwnCluster>]
 public sealed class SurvivorTests(OwnClusters clusters)
 {
+    private static readonly RescueCase AllWiped = new("", Shape.ThreeStacked, Fault.WipedData, [2, 1, 0], From: 2, Snapshot: true);
+
     [LabFact]
     public void A_restore_of_a_guessed_member_list_is_refused_while_its_peers_run_or_are_silent()
     {
@@ -58,13 +60,8 @@ public sealed class SurvivorTests(OwnClusters clusters)
     [LabFact]
     public void A_refresh_keeps_wiped_nodes_beside_a_first_node_that_has_started_again_until_the_list_is_confirmed()
     {
-        RescueCase row = new("", Shape.ThreeStacked, Fault.WipedData, [2, 1, 0], From: 2, Snapshot: true);
-        using var cluster = new RescueCluster(row);
-        cluster.Build(clusters);
-        using var folder = OperatorFolder.Import(cluster.Root + "/operator", "");
-        var witness = new Witness(cluster);
-        new Incident(row, cluster, witness).Happen();
-        Assert.Single(LabClock.Poll(60, witness.HealthyClusters, found => found.Count == 1));
+        using var cluster = new RescueCluster(AllWiped);
+        using OperatorFolder folder = ImportAndWipeAll(cluster);
 
         // A colleague has only the topology.
         folder.Succeed("Remove-Item etcd-staging -Recurse -Force; T | Import-EtcdCluster -Refresh");
@@ -74,6 +71,22 @@ public sealed class SurvivorTests(OwnClusters clusters)
         Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.ClusterDataLost);
         folder.Succeed(status.NextSteps.First(step => step.Condition == EtcdActionCondition.PresentDataIsWanted).Command);
         Assert.Equal(1, folder.Succeed("(T).Members.Count").As<int>().Single());
+    }
+
+    [LabFact]
+    public void After_all_nodes_were_wiped_the_advised_restore_works_despite_a_dead_node_a_refresh_and_a_new_backup()
+    {
+        using var cluster = new RescueCluster(AllWiped);
+        using OperatorFolder folder = ImportAndWipeAll(cluster);
+        cluster.Destroy(cluster.Hosts[2]);
+        folder.Succeed($"T | Import-EtcdCluster -Refresh; T | Backup-EtcdCluster -Path '{cluster.Root}'");
+
+        EtcdClusterStatus status = folder.Succeed($"T | Get-EtcdCluster -BackupPath '{cluster.Root}'").As<EtcdClusterStatus>().Single();
+        EtcdAction restore = status.NextSteps.First(step => step.Condition.HasFlag(EtcdActionCondition.EarlierDataIsWanted));
+        Assert.Contains($"{cluster.Root}/snapshot.db", restore.Command, StringComparison.Ordinal);
+        folder.Succeed(restore.Command);
+
+        Assert.Equal(2, Assert.Single(new Witness(cluster).HealthyClusters()).Count);
     }
 
     [LabFact]
@@ -109,6 +122,16 @@ public sealed class SurvivorTests(OwnClusters clusters)
     }
 
     private static string RemoveNames => "kept=$(grep -v etcd.test /etc/hosts); echo \"$kept\" > /etc/hosts";
+
+    private OperatorFolder ImportAndWipeAll(RescueCluster cluster)
+    {
+        cluster.Build(clusters);
+        var folder = OperatorFolder.Import(cluster.Root + "/operator", "");
+        var witness = new Witness(cluster);
+        new Incident(AllWiped, cluster, witness).Happen();
+        Assert.Single(LabClock.Poll(60, witness.HealthyClusters, found => found.Count == 1));
+        return folder;
+    }
 
     private void Happen(RescueCase row, RescueCluster cluster)
     {
