@@ -94,7 +94,7 @@ internal sealed class RescueCluster(RescueCase row) : IDisposable
     /// <summary>The host loses its disk and its power.</summary>
     public void Destroy(LabHost host)
     {
-        host.Root("pkill -STOP -x etcd; /usr/lib/etcdha-lab/reset");
+        host.Root("pkill -STOP -x etcd || true; /usr/lib/etcdha-lab/reset");
         LabEnvironment.Lab("cut", host.Name);
         _dead.Add(host, Faults.WithoutRoute(host));
     }
