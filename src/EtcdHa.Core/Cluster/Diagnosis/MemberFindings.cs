@@ -305,11 +305,10 @@ internal static class MemberFindings
 
         if (advice.Facts.UnreachableOutsideList.Contains(member))
         {
-            Proposal drop = advice.Commands.ConfirmMemberList() with { Description = "Drop the members that etcd does not list." };
             return
             [
                 Proposals.Reconnect(member).Noting("The cluster has never removed that member, so it may have started again without data."),
-                drop.If(HostIsGone, $"{Proposals.HostsOf([.. advice.Facts.UnreachableOutsideList])} will not return"),
+                RestoreAdvice.IfHostsAreGone(advice.Facts, advice.Commands.ConfirmMemberList()),
             ];
         }
 
@@ -326,7 +325,7 @@ internal static class MemberFindings
 
         // A cluster of one cannot confirm a guess. After a refresh, the status would advise an import from the member that it has dropped.
         Proposal refresh = advice.Facts is { Topology.IsMemberListGuessed: true, MemberList: [_] }
-            ? advice.Commands.IfNoOtherMember(advice.Commands.ConfirmMemberList())
+            ? advice.Commands.ConfirmMemberList()
             : advice.Commands.AcceptRunningMembers();
         return state == EtcdMemberState.Removed && advice.IsAllowed(add) ? [add, remove]
             : [refresh, add.If(ChangeIsUnwanted, $"{member} should be a member")];

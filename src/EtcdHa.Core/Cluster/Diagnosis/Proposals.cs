@@ -110,29 +110,30 @@ internal sealed class Proposals(ClusterFacts facts)
         return IfOtherMember(import);
     }
 
+    /// <summary>Returns the refresh that ends a guess, and drops members that the cluster has never removed.</summary>
     public Proposal ConfirmMemberList()
     {
         Proposal confirm =
             Refresh().With(ConfirmsMemberList, true) with { Description = "Confirm the member list, and go on with the present data." };
         EtcdMember[] dropped = [.. Topology.Members.Where(member => facts.View.Find(member) is null).Except(facts.Unremoved)];
-        return dropped.Length == 0
-            ? confirm
-            : confirm.Noting($"This removes {Names(dropped)} from the topology, which then matches the running cluster.");
+        if (dropped.Length > 0)
+        {
+            confirm = confirm.Noting($"This removes {Names(dropped)} from the topology, which then matches the running cluster.");
+        }
+
+        if (facts.IsAloneBesideEmptyNodes)
+        {
+            // An unfinished restore may have stopped the API servers of the nodes that this drops.
+            confirm = RestoreAdvice.IfHostsAreGone(facts, IfPresentDataIsWanted(confirm))
+                .Noting("To use those nodes again, reset and join them with kubeadm.")
+                .When(facts.Hosts.All(host => host.Restore is null));
+        }
+
+        return Topology.IsMemberListGuessed ? IfNoOtherMember(confirm) : confirm;
     }
 
     /// <summary>Returns the refresh after which the topology lists only the members of the running cluster.</summary>
-    public Proposal AcceptRunningMembers()
-    {
-        if (!facts.IsAloneBesideEmptyNodes)
-        {
-            return Refresh();
-        }
-
-        // An unfinished restore may have stopped the API servers of the nodes that this drops.
-        Proposal drop = ConfirmMemberList().Noting("To use those nodes again, reset and join them with kubeadm.")
-            .When(facts.Hosts.All(host => host.Restore is null));
-        return RestoreAdvice.IfHostsAreGone(facts, IfPresentDataIsWanted(drop));
-    }
+    public Proposal AcceptRunningMembers() => facts.IsAloneBesideEmptyNodes ? ConfirmMemberList() : Refresh();
 
     public Proposal IfOtherMember(Proposal proposal)
         => proposal.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");

@@ -177,8 +177,11 @@ internal sealed partial record ClusterFacts
     /// Whether a backup shows more members than the topology's only one, which may have started again. A snapshot without a UID may not
     /// show a break. It then counts if it lists that member's ID, which kubeadm's first node keeps when it starts again.
     /// </summary>
-    public bool HadOtherMembers => Topology.Members.Count == 1 && Snapshots.Where(saved => saved.Content.Members.Count > 1).Any(
-        saved => (Break is not null && OwnerOf(saved) == Ownership.Ours) || (saved.Identity.Uid is null && ListsOnlyNode(saved)));
+    public bool HadOtherMembers => Topology.Members.Count == 1
+        && (SnapshotsOfSeveralMembers.Any(saved => saved.Identity.Uid is null && ListsOnlyNode(saved))
+            || (SnapshotsOfSeveralMembers.Any(saved => OwnerOf(saved) == Ownership.Ours) && Break is not null));
+
+    private IEnumerable<SavedSnapshot> SnapshotsOfSeveralMembers => Snapshots.Where(saved => saved.Content.Members.Count > 1);
 
     /// <summary>Whether the cluster may have members that the topology lacks.</summary>
     public bool MayLackMembers => Topology.IsMemberListGuessed || HasOtherLeader || HadOtherMembers;

@@ -163,6 +163,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             && timeline?.IsRestoredSince(Given.ClusterId ?? "") != true && !ConfirmsMemberList;
 
         // After all nodes were wiped, kubeadm's first node starts alone. The other nodes may be the only evidence of that.
+        // This must agree with ClusterFacts.IsAloneBesideEmptyNodes, or the status advises a refresh that changes nothing.
         bool areAllWiped = Given.ManagedBy == EtcdManager.Kubeadm && unlisted.Length == Given.Members.Count - 1
             && unlisted.All(member => Survey.HostAt(member.Address)?.ClusterId is null);
         FoundMember[] kept =

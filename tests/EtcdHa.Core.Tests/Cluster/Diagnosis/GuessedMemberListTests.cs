@@ -82,7 +82,7 @@ public sealed class GuessedMemberListTests
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
-        EtcdAction refresh = Assert.Single(status.NextSteps, step => step.Command.Contains(" -Refresh", StringComparison.Ordinal));
+        EtcdAction refresh = Assert.Single(status.NextSteps, IsRefresh);
         Assert.EndsWith(" -ConfirmMemberList", refresh.Command, StringComparison.Ordinal);
         Wording.Mentions(refresh.Description, "removes infra1, infra2");
     }
@@ -133,7 +133,7 @@ public sealed class GuessedMemberListTests
         EtcdAction restore = Assert.Single(status.NextSteps, step => step.Cmdlet == "Restore-EtcdCluster");
         Wording.Mentions(restore.Command, "<snapshot>", "-Rollback");
         Assert.True(restore.Condition.HasFlag(EarlierDataIsWanted));
-        EtcdAction keep = Assert.Single(status.NextSteps, step => step.Command.Contains(" -Refresh", StringComparison.Ordinal));
+        EtcdAction keep = Assert.Single(status.NextSteps, IsRefresh);
         Assert.True(keep.Condition.HasFlag(PresentDataIsWanted));
     }
 
@@ -162,22 +162,40 @@ public sealed class GuessedMemberListTests
             status.NextSteps.Where(step => step.Cmdlet.Length > 0).Select(step => step.Condition));
     }
 
-    [Fact]
-    public void Wiped_nodes_are_dropped_only_after_a_question_if_the_database_could_not_be_read()
+    [Theory]
+    [InlineData(false, 3, PresentDataIsWanted)]
+    [InlineData(false, 2, PresentDataIsWanted | HostIsGone)]
+    [InlineData(true, 3, PresentDataIsWanted | NoOtherMemberExists)]
+    [InlineData(true, 2, PresentDataIsWanted | NoOtherMemberExists | HostIsGone)]
+    public void Wiped_nodes_are_dropped_only_after_a_question_if_the_database_could_not_be_read(
+        bool isGuessed, int reachableHosts, EtcdActionCondition expected)
     {
-        EtcdClusterStatus status = ClusterStatus.Of(BesideWiped.WithHosts(host => host with { StoredMembers = null }));
+        ClusterFacts facts = BesideWiped with
+        {
+            Topology = BesideWiped.Topology with { IsMemberListGuessed = isGuessed },
+            Hosts = [.. BesideWiped.Hosts.Take(reachableHosts).Select(host => host with { StoredMembers = null })],
+        };
 
-        Assert.Equal(PresentDataIsWanted, Assert.Single(status.NextSteps, step => step.Cmdlet == "Import-EtcdCluster").Condition);
+        EtcdClusterStatus status = ClusterStatus.Of(facts);
+
+        Assert.Equal(expected, Assert.Single(status.NextSteps, IsRefresh).Condition);
+        Assert.All(
+            status.Findings.SelectMany(finding => finding.Actions).Where(IsRefresh), step => Assert.Equal(expected, step.Condition));
     }
 
-    [Fact]
-    public void Wiped_nodes_are_not_dropped_during_an_unfinished_restore()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Wiped_nodes_are_not_dropped_during_an_unfinished_restore(bool isDatabaseReadable)
     {
         ClusterFacts facts = ModelFacts.Of(new([ModelHost.Healthy, Wiped, Wiped], Unfinished.RestorePrepared) { IsStacked = true });
 
-        EtcdClusterStatus status = ClusterStatus.Of(NeverRemoved(facts));
+        EtcdClusterStatus status = ClusterStatus.Of(
+            isDatabaseReadable ? NeverRemoved(facts) : facts.WithHosts(host => host with { StoredMembers = null }));
 
-        Assert.Contains(status.NextSteps, step => step.Cmdlet == "Restore-EtcdCluster");
+        // Without the database, the nodes may have been removed on purpose, so the restore can only be abandoned.
+        Assert.NotEmpty(status.NextSteps);
+        Assert.Equal(isDatabaseReadable, status.NextSteps.Any(step => step.Cmdlet == "Restore-EtcdCluster"));
         Assert.DoesNotContain(status.NextSteps, step => step.Cmdlet == "Import-EtcdCluster");
     }
 
@@ -217,6 +235,8 @@ public sealed class GuessedMemberListTests
         Assert.Equal(EtcdError.RestoreMemberListGuessed, request.Refusal(Guessed)?.Id);
         Assert.Null((request with { ConfirmsMemberList = true }).Refusal(Guessed));
     }
+
+    private static bool IsRefresh(EtcdAction step) => step.Command.Contains(" -Refresh", StringComparison.Ordinal);
 
     private static ClusterFacts NeverRemoved(ClusterFacts facts) => facts.WithHosts(host => host with { StoredMembers = new([], []) });
 }
