@@ -42,6 +42,9 @@ internal sealed class ClusterWatch : IAsyncDisposable
         var watch = new ClusterWatch(hosts, staging);
         Func<Task>[] checks = [.. watch._readers.Select(r => (Func<Task>)(() => watch.ReadAsync(r))), watch.WriteAsync, watch.CountAsync];
         await Task.WhenAll(checks.Select(check => Task.Run(check))).ConfigureAwait(false);
+
+        // On a busy machine, the first connection of this process can time out while its TLS code is compiled.
+        await Task.WhenAll(watch._readers.Where(r => !watch._log.IsHealthy(r.Host.Name)).Select(watch.ReadAsync)).ConfigureAwait(false);
         watch._log.Begin();
         watch._checking = Task.WhenAll(checks.Select(check => Task.Run(() => watch.RepeatAsync(check))));
         return watch;
