@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -9,6 +10,9 @@ namespace EtcdHa.Core.Tests.Documents.StaticPods;
 /// <summary>Hand-built manifests of different shapes. <c>HandBuiltClusterTests</c> runs the operations on real hosts.</summary>
 public sealed class ManifestShapeTests
 {
+    // An import tries many Kubernetes versions, and takes most of a test's time.
+    private static readonly ConcurrentDictionary<string, (EtcdTopology, string[])> Imported = new();
+
     // Each shape is a list of regular expressions, each followed by its replacement, for kubeadm's manifest.
     private static readonly Dictionary<string, string[]> Edits = new()
     {
@@ -167,8 +171,10 @@ public sealed class ManifestShapeTests
             Assert.Throws<EtcdCertificateException>(() => topology.Members[0].RequireIssuable(topology)).ErrorId);
     }
 
+    private static (EtcdTopology Topology, string[] Manifests) Import(string shape) => Imported.GetOrAdd(shape, ImportThroughFile);
+
     // The topology goes through its file, as it does between two commands.
-    private static (EtcdTopology Topology, string[] Manifests) Import(string shape)
+    private static (EtcdTopology Topology, string[] Manifests) ImportThroughFile(string shape)
     {
         ObservedMember[] members =
         [
