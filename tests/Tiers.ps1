@@ -22,13 +22,18 @@ function New-LabJob {
 }
 
 # The integration tests run inside a lab, because the lab provides the etcd programs.
-function New-IntegrationJob {
+function New-CoreIntegrationJob {
     param([string] $Name, [string[]] $Filter)
     # The etcd processes of the labs are processes of this machine too. Tests that look for processes must not see them.
     $isolation = @(if (-not $obstacle) { 'unshare', '--pid', '--fork', '--kill-child', '--mount-proc' })
 
     # Many tests of the core wait for other processes, so they get more threads than there are cores.
-    (New-XunitJob "$Name-core" $core ($Filter + '-maxThreads', '2.0x') $isolation) + @{ OnLab = $true }
+    (New-XunitJob $Name $core ($Filter + '-maxThreads', '2.0x') $isolation) + @{ OnLab = $true }
+}
+
+function New-IntegrationJob {
+    param([string] $Name, [string[]] $Filter)
+    New-CoreIntegrationJob "$Name-core" $Filter
     (New-XunitJob "$Name-cmdlets" $cmdlets ($Filter + '-class-', $demoTests)) + @{ OnLab = $true }
 }
 
@@ -177,7 +182,9 @@ $tiers.Soak.rescue.Jobs = {
 if ($Task -eq 'Soak') { $env:ETCDHA_SEQUENCE_MINUTES ??= '20' }
 
 # These tests download kubeadm, so they run outside the lab's network.
-$tiers.Soak.core = @{ Needs = 'tools'; Jobs = { New-XunitJob core $core '-trait', 'tier=soak', '-method-', $everyState } }
+$tiers.Soak.core = @{ Needs = 'tools'; Jobs = { New-XunitJob core $core '-trait', 'tier=soak', '-trait-', 'tier=integration', '-method-', $everyState } }
+
+$tiers.Soak.integration = @{ Needs = 'lab', 'tools'; Jobs = { New-CoreIntegrationJob integration '-filter', '/[(tier=soak)&(tier=integration)]' } }
 
 # xUnit runs the rows of a theory one after another, which would take longer than a job may run.
 $tiers.Soak.states = @{

@@ -58,6 +58,7 @@ public sealed class DroppedConnectionTests
 
     [Integration]
     [Theory]
+    [Soak]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]

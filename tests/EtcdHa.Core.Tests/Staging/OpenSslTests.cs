@@ -12,6 +12,7 @@ public sealed class OpenSslTests : IDisposable
     public void Dispose() => _temporary.Dispose();
 
     [Theory]
+    [Soak]
     [InlineData(EtcdKeyAlgorithm.Rsa2048, "infra0")]
     [InlineData(EtcdKeyAlgorithm.EcdsaP256, "alg-ECDSA-P256")]
     public async Task OpenSSL_verifies_every_certificate_and_prints_it_like_that_of_kubeadm(EtcdKeyAlgorithm algorithm, string golden)

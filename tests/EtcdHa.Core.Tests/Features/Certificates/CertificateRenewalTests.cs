@@ -215,6 +215,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
+    [Soak]
     public async Task Fault13_A_rotation_replaces_an_expired_CA_and_all_members_become_healthy()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();

@@ -45,6 +45,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Fact]
+    [Soak]
     public async Task The_run_fails_if_the_kubelet_never_restarts_etcd_even_though_the_old_process_is_healthy()
     {
         await using TestCluster cluster = await RunningAsync(hasKubelets: false);
@@ -88,6 +89,7 @@ public sealed class InstallProcedureClusterTests
     }
 
     [Theory]
+    [Soak]
     [InlineData("infra2", null)] // Another host fails, so the quorum needs the changed member.
     [InlineData(null, "3.99.0")] // The old etcd version could not start again.
     public async Task A_healthy_member_keeps_its_new_manifest_if_a_rollback_would_be_unsafe(string? dies, string? version)

@@ -73,6 +73,7 @@ public sealed class EtcdMaintenanceTests
     }
 
     [Fact]
+    [Soak]
     public async Task Fault78_A_database_that_stays_full_keeps_its_alarm_and_a_snapshot_shows_what_fills_it()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");

@@ -63,6 +63,7 @@ public sealed class MemberLogsTests
     }
 
     [Fact]
+    [Soak]
     public async Task A_huge_log_is_read_only_in_part_with_a_warning_and_its_long_lines_are_truncated()
     {
         await using TestHost host = await CreateAsync();

@@ -45,6 +45,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Theory]
+    [Soak]
     [MemberData(nameof(KeygenFormats))]
     public async Task Every_key_format_of_ssh_keygen_logs_in(string type, string[] options, bool isEncrypted)
     {
