@@ -129,11 +129,6 @@ $tiers = @{
         integration   = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
         kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob kubernetes ($integration + '-class', '*.RealKubernetesTests') } }
         kills         = @{ Needs = 'lab'; Jobs = { New-LabJob kills ($integration + '-class', '*.InterruptionTests') } }
-        # The build checks the code style and runs the analyzers. "dotnet format" would compile everything again to do the same.
-        format        = @{
-            Needs = 'analyzers'
-            Jobs  = { New-Step format ('dotnet', 'format', 'whitespace', $root, '--folder', '--verify-no-changes') }
-        }
 
         # This part also takes any other lab test that is marked [Integration].
         sequences     = @{
@@ -141,6 +136,12 @@ $tiers = @{
             Jobs  = { New-LabJob sequences ($integration + '-class-', '*.RealKubernetesTests', '-class-', '*.InterruptionTests') }
         }
         demonstration = $demonstration
+
+        # The build checks the code style and runs the analyzers. "dotnet format" would compile everything again to do the same.
+        format        = @{
+            Needs = 'analyzers'
+            Jobs  = { New-Step format ('dotnet', 'format', 'whitespace', $root, '--folder', '--verify-no-changes') }
+        }
     }
 
     Soak    = [ordered] @{}
