@@ -178,6 +178,8 @@ public sealed class GuessedMemberListTests
 
         EtcdClusterStatus status = ClusterStatus.Of(facts);
 
+        // A guess also gets the import from another node.
+        Assert.Equal(isGuessed ? 2 : 1, status.NextSteps.Count(step => step.Cmdlet == "Import-EtcdCluster"));
         Assert.Equal(expected, Assert.Single(status.NextSteps, IsRefresh).Condition);
         Assert.All(
             status.Findings.SelectMany(finding => finding.Actions).Where(IsRefresh), step => Assert.Equal(expected, step.Condition));
