@@ -42,7 +42,7 @@ copy_libc() { # FROM TO
     mkdir -p "$2/usr/lib" "$2/usr/lib64"
     find "$1" \( -name 'libc.so.6' -o -name 'libpthread.so.0' -o -name 'libresolv.so.2' -o -name 'libdl.so.2' \
         -o -name 'libnss_files.so.2' -o -name 'libnss_dns.so.2' \) -exec cp -L {} "$2/usr/lib/" \;
-    loader=$(find "$1" -name 'ld-linux-*.so.*' ! -type l | head -n 1)
+    loader=$(find "$1" -name 'ld-linux-*.so.*' ! -type l -print -quit)
     cp "$loader" "$2/usr/lib/"
     ln -s usr/lib "$2/lib"
     ln -s usr/lib64 "$2/lib64"

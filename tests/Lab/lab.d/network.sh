@@ -10,7 +10,8 @@ cable() { echo "to-$1"; }
 has_netns() { [ -e "/run/netns/$1" ] && ip netns pids "$1" >/dev/null 2>&1; }
 
 network_up() {
-    has_netns "$LAB_NETNS" && ip -n "$LAB_NETNS" addr show dev br0 2>/dev/null | grep -q fd00:10::1 && return
+    # No "grep -q" here: under pipefail, a reader that exits early can make the pipeline fail, which would delete a network in use.
+    has_netns "$LAB_NETNS" && [[ $(ip -n "$LAB_NETNS" addr show dev br0 2>/dev/null) == *fd00:10::1/* ]] && return
     remove_netns "$LAB_NETNS"
     ip netns add "$LAB_NETNS"
     ip -n "$LAB_NETNS" link set lo up

@@ -267,7 +267,7 @@ verb_pwsh() {
 }
 
 built() { # FOLDER FILE
-    find "$LAB_DIR/$1" -name "$2" 2>/dev/null | grep -m 1 . || die "$2 is not built; first: dotnet build"
+    find "$LAB_DIR/$1" -name "$2" -print -quit 2>/dev/null | grep . || die "$2 is not built; first: dotnet build"
 }
 
 # Runs a command under the health checks and writes of ClusterWatch.cs, and prints their report afterwards.
@@ -324,7 +324,7 @@ ETCDHA_LAB_KEY=$LAB_STATE/id_ed25519
 ETCDHA_LAB_KNOWN_HOSTS=$LAB_STATE/known_hosts
 ETCDHA_LAB_SSH_CONFIG=$LAB_STATE/ssh_config
 ETCDHA_LAB_OPERATOR_PASSWORD_FILE=$LAB_STATE/operator-password
-ETCDHA_TEST_ETCD=$(find "$(images_dir)" -path '*/3.4.*/bin/etcd' 2>/dev/null | head -n 1)
+ETCDHA_TEST_ETCD=$(find "$(images_dir)" -path '*/3.4.*/bin/etcd' -print -quit 2>/dev/null)
 ETCDHA_TEST_NEWEST_ETCD=$(find "$(images_dir)" -path '*/bin/etcd' 2>/dev/null | sort -V | tail -n 1)
 ETCDHA_LAB_IMAGES=$(xargs <"$(cat "$LAB_STATE/rootfs" 2>/dev/null)/usr/lib/etcdha-lab/images" 2>/dev/null || true)
 LINES
