@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Objects;
 /// Creates the keys of a plan, one in each transaction. An object whose format the API servers have not read yet is a trial: it is read
 /// back before anything else is written, and removed if that fails.
 /// </summary>
-internal sealed class ObjectWriter(ClusterContext context, ClusterObjects cluster, ApiServerReader apiServers, ObjectPlan plan)
+internal sealed class ObjectWriter(ClusterContext context, ClusterObjects cluster, ApiServerClient apiServers, ObjectPlan plan)
 {
     // Keeps a batch within its timeout, also over a slow link.
     private const int MaxBatchBytes = 4 << 20;

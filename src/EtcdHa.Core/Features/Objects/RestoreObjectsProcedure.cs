@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Objects;
 internal sealed class RestoreObjectsProcedure(ClusterContext context, RestoreRequest source, IReadOnlyList<EtcdObjectDifference> selected)
     : Procedure<ObjectPlan>(context)
 {
-    private readonly ApiServerReader _apiServers = new(context);
+    private readonly ApiServerClient _apiServers = new(context);
     private SavedObjects? _saved;
 
     public override bool WritesStagingFolder => false;

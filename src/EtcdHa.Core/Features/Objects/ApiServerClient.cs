@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Objects;
 /// Reads objects with kubectl on the control plane hosts. Each host queries its own API server, because their encryption keys may differ.
 /// Only an object's resource version leaves the host.
 /// </summary>
-internal sealed class ApiServerReader(ClusterContext context) : IAsyncDisposable
+internal sealed class ApiServerClient(ClusterContext context) : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
