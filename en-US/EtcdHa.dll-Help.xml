@@ -2232,12 +2232,12 @@
       <command:verb>Compare</command:verb>
       <command:noun>EtcdSnapshot</command:noun>
       <maml:description>
-        <maml:para>Lists the Kubernetes objects deleted, changed or created since a snapshot.</maml:para>
+        <maml:para>Lists the Kubernetes objects that differ between a snapshot and the cluster.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
       <maml:para>The cmdlet compares the keys and revisions in a backup, or in a snapshot from etcdctl, with those in the running cluster. It returns one result for each object that differs. It shows no content of any object, and changes nothing. The cluster needs a quorum.</maml:para>
-      <maml:para>An object counts as changed if its key was written again, even with the same content. That includes an object that was deleted and then created again. Only the API server's default key prefix, /registry, is compared. Keys with control or invisible characters are skipped.</maml:para>
+      <maml:para>An object is Replaced if it was deleted, and another object has its name now. It is Changed if the same object was written again, even with the same content. Events are listed only if -ResourceType selects them. Only the API server's default key prefix, /registry, is compared. Keys with control or invisible characters are skipped.</maml:para>
       <maml:para>To bring deleted objects back, pipe them to Restore-EtcdObject.</maml:para>
       <maml:para>See about_EtcdHa_DeletedObjects.</maml:para>
     </maml:description>
@@ -2290,7 +2290,7 @@
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all types</dev:defaultValue>
+          <dev:defaultValue>all types except events</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>Name</maml:name>
@@ -2401,7 +2401,7 @@
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all types</dev:defaultValue>
+        <dev:defaultValue>all types except events</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>Name</maml:name>
@@ -2478,18 +2478,26 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: List what was deleted in a namespace ----------</maml:title>
-        <dev:code>Compare-EtcdSnapshot ./snapshot.db -Topology ./etcd.yaml -Namespace shop | Where-Object Change -eq Deleted</dev:code>
+        <maml:title>---------- Example 1: List what has happened in a namespace ----------</maml:title>
+        <dev:code>Compare-EtcdSnapshot ./snapshot.db -Topology ./etcd.yaml -Namespace shop</dev:code>
         <dev:remarks>
           <maml:para>The output includes the Namespace itself, and the volumes of its claims.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Count the differences by resource type ----------</maml:title>
+        <maml:title>---------- Example 2: Find the backups that have a deleted Secret ----------</maml:title>
+        <dev:code>Get-EtcdBackup ./backups | Compare-EtcdSnapshot -Topology ./etcd.yaml -ResourceType secrets -Name db</dev:code>
+        <dev:remarks>
+          <maml:para>The output has one table for each backup in which the Secret differs from the cluster.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: Count the differences by resource type ----------</maml:title>
         <dev:code>Compare-EtcdSnapshot ./snapshot.db -Topology ./etcd.yaml | Group-Object Change, ResourceType -NoElement</dev:code>
         <dev:remarks>
-          <maml:para>Leases and Events change all the time in a running cluster.</maml:para>
+          <maml:para>Leases change all the time in a running cluster.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -22028,7 +22036,7 @@
       <maml:para>Finally, the cmdlet verifies that the member list is correct, all members have the same data, no alarm is active, and each member accepts a write.</maml:para>
       <maml:para>With -FromMember, the cmdlet stops the surviving member and verifies a copy of that member's data on the workstation. The copy temporarily needs disk space in the staging folder.</maml:para>
       <maml:para>The cmdlet raises the etcd revision of the restored data to a 14-digit number that is based on the workstation's clock. Clients that watch etcd keys therefore never see the revision decrease, even if you restore the same snapshot twice.</maml:para>
-      <maml:para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. You must restart the controller managers, schedulers and kubelets yourself. A warning shows the commands for those restarts.</maml:para>
+      <maml:para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. The cmdlet also restarts the controller managers and schedulers on those hosts. You must restart the kubelets and operators yourself, as a warning shows.</maml:para>
       <maml:para>To resume an interrupted restore, run the same command again. Get-EtcdCluster shows that command, and how to abandon the restore instead. On another workstation, first import the cluster with Import-EtcdCluster.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild, about_EtcdHa_Rollback and about_EtcdHa_RestoreDrill.</maml:para>
@@ -25214,10 +25222,12 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet takes objects from Compare-EtcdSnapshot, and creates their keys in etcd again, with their old UIDs. It never overwrites an object. Kubernetes does not officially support writes to etcd. The objects do not pass admission checks, and the contents of volumes are not restored. Stop the operators that manage the objects first.</maml:para>
-      <maml:para>The topology must list a control plane host that has kubectl and /etc/kubernetes/admin.conf. The first object of each type, API version and encryption key is read back through the API servers. If that fails, the cmdlet removes that object again, and stops.</maml:para>
+      <maml:para>The cmdlet stops kube-controller-manager on every control plane host while it writes. It then starts it again, and verifies that the garbage collector keeps the objects. The API servers and the Pods keep running. The topology must list all control plane hosts, and one of them needs kubectl and /etc/kubernetes/admin.conf.</maml:para>
+      <maml:para>The first object of each type, API version and encryption key is read back through the API servers. If that fails, the cmdlet removes that object again, and stops. At the end, an API server rewrites the objects that may have an old encryption key or storage version. If that fails, a warning shows the command.</maml:para>
       <maml:para>The cmdlet leaves out what controllers create again, such as owned Pods, Events, Leases and generated endpoints. It never restores a Node, a VolumeAttachment, an IP address allocation, a key with an etcd lease, or an object that was already being deleted.</maml:para>
       <maml:para>The cmdlet refuses before any write if an object's namespace, definition or owner is missing, if a node port or cluster IP is now in use, or if Kubernetes might delete the storage of a volume because its claim is missing. The plan names the checks that are not possible for encrypted values.</maml:para>
-      <maml:para>The cmdlet returns one result for each object. It also writes a non-terminating error for each object with the state Conflict or Failed. After an interruption, pipe the same objects to the cmdlet again.</maml:para>
+      <maml:para>The cmdlet returns one result for each object. It also writes a non-terminating error for the objects with the state Conflict, and one for those with the state Failed. Warnings name the related objects that stay deleted, replaced or changed.</maml:para>
+      <maml:para>After a failure or Ctrl+C, the cmdlet starts kube-controller-manager again, unless a written object still lacks a dependent or a volume. Get-EtcdCluster then shows how to resume or abandon the restore.</maml:para>
       <maml:para>See about_EtcdHa_DeletedObjects.</maml:para>
     </maml:description>
     <command:syntax>
@@ -25257,6 +25267,197 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostHost</maml:name>
+          <maml:description>
+            <maml:para>The names or addresses of control plane hosts that are powered off or permanently lost. Do not name a host that is only cut off from the network, because its controller manager could later delete the restored objects.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for kube-controller-manager to start, and then for its garbage collector. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>3m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Restore-EtcdObject</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the cluster with the interrupted restore, or the path of its file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Resume</maml:name>
+          <maml:description>
+            <maml:para>Finishes an interrupted restore, with exactly the objects that it has recorded on the control plane hosts.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>BackupPath</maml:name>
+          <maml:description>
+            <maml:para>The snapshot file of the interrupted restore, or a copy of that file.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the snapshot comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such a snapshot shows the value.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a copy of a member's database file, which has no checksum. A damaged file is still refused.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>LostHost</maml:name>
+          <maml:description>
+            <maml:para>The names or addresses of control plane hosts that are powered off or permanently lost. Do not name a host that is only cut off from the network, because its controller manager could later delete the restored objects.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for kube-controller-manager to start, and then for its garbage collector. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>3m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
@@ -25343,7 +25544,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>InputObject</maml:name>
         <maml:description>
           <maml:para>The results of Compare-EtcdSnapshot. They must all be from the same snapshot and the same cluster.</maml:para>
@@ -25351,6 +25552,42 @@
         <command:parameterValue required="true" variableLength="true">EtcdObjectDifference[]</command:parameterValue>
         <dev:type>
           <maml:name>EtcdObjectDifference[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology of the cluster with the interrupted restore, or the path of its file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Resume</maml:name>
+        <maml:description>
+          <maml:para>Finishes an interrupted restore, with exactly the objects that it has recorded on the control plane hosts.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>BackupPath</maml:name>
+        <maml:description>
+          <maml:para>The snapshot file of the interrupted restore, or a copy of that file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -25378,6 +25615,30 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>LostHost</maml:name>
+        <maml:description>
+          <maml:para>The names or addresses of control plane hosts that are powered off or permanently lost. Do not name a host that is only cut off from the network, because its controller manager could later delete the restored objects.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>HealthTimeout</maml:name>
+        <maml:description>
+          <maml:para>How long to wait for kube-controller-manager to start, and then for its garbage collector. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>3m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
@@ -25474,6 +25735,15 @@
           <maml:para>A Kubernetes object that differs between a snapshot and the running cluster. It has none of the object's content.</maml:para>
         </maml:description>
       </command:inputType>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+        </maml:description>
+      </command:inputType>
     </command:inputTypes>
     <command:returnValues>
       <command:returnValue>
@@ -25489,7 +25759,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Preview the restore of a deleted namespace ----------</maml:title>
-        <dev:code>Compare-EtcdSnapshot ./snapshot.db -Topology ./etcd.yaml -Namespace shop | Where-Object Change -eq Deleted | Restore-EtcdObject -WhatIf</dev:code>
+        <dev:code>Compare-EtcdSnapshot ./snapshot.db -Topology ./etcd.yaml -Namespace shop | Restore-EtcdObject -WhatIf</dev:code>
         <dev:remarks>
           <maml:para>Runs the checks, and lists the objects by type. Without -WhatIf, the cmdlet asks for confirmation and creates them.</maml:para>
           <maml:para></maml:para>

@@ -14,6 +14,9 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// </summary>
     public PhaseAction? Preflight { get; init; }
 
+    /// <summary>Runs if a failure or Ctrl+C ends the phases early. The hosts are still locked, and the token is not canceled.</summary>
+    public PhaseAction? OnAbort { get; init; }
+
     /// <summary>Text that -WhatIf shows after the summary, such as file diffs.</summary>
     public string? Details { get; init; }
 

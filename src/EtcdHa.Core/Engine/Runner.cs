@@ -204,7 +204,20 @@ internal sealed class Runner
             await ClusterRecorder.UpdateAsync(_context, cancellationToken);
         }
 
-        await RunPhasesAsync(plan.Phases, journal, cancellationToken);
+        bool isFinished = false;
+        try
+        {
+            await RunPhasesAsync(plan.Phases, journal, cancellationToken);
+            isFinished = _stopping == 0;
+        }
+        finally
+        {
+            if (!isFinished)
+            {
+                await TryAsync(plan.OnAbort, CancellationToken.None);
+            }
+        }
+
         if (_stopping == 0 && _context.Guard?.Request.InstallsMembers == true)
         {
             await ClusterRecorder.UpdateAsync(_context.With(procedure.Topology), cancellationToken);

@@ -14,6 +14,7 @@ internal enum OperationKind
     MemberChange,
     Migration,
     Installation,
+    ObjectRestore,
 }
 
 /// <summary>
@@ -48,6 +49,7 @@ internal partial record OperationRecord([property: JsonIgnore] OperationKind Kin
                 OperationKind.CaRotation => JsonSerializer.Deserialize<RotationRecord>(json),
                 OperationKind.MemberChange => JsonSerializer.Deserialize<MemberChangeRecord>(json),
                 OperationKind.Migration => JsonSerializer.Deserialize<MigrationRecord>(json),
+                OperationKind.ObjectRestore => JsonSerializer.Deserialize<ObjectRestoreRecord>(json),
                 _ => null,
             };
             return record is { IsValid: true } ? record : new(kind);
@@ -67,26 +69,31 @@ internal partial record OperationRecord([property: JsonIgnore] OperationKind Kin
         return [.. found.SelectMany(records => records ?? []).Where(record => record.Kind == kind)];
     }
 
+    public static string EndScript(OperationKind kind) => $"rm -f {Folder}/{kind}";
+
     /// <summary>Removes a record from every connected host. The caller must hold the hosts' locks.</summary>
     public static Task EndAsync(ClusterHosts hosts, OperationKind kind, CancellationToken cancellationToken)
-        => hosts.ChangeConnectedAsync("record the end of the operation", $"rm -f {Folder}/{kind}\n", cancellationToken);
+        => hosts.ChangeConnectedAsync("record the end of the operation", EndScript(kind) + "\n", cancellationToken);
 
     /// <summary>Writes the record on every connected host. The caller must hold the hosts' locks.</summary>
-    public Task BeginAsync(ClusterHosts hosts, CancellationToken cancellationToken) => hosts.ChangeConnectedAsync(
-        "record the start of the operation",
-        $"""
+    public Task BeginAsync(ClusterHosts hosts, CancellationToken cancellationToken)
+        => hosts.ChangeConnectedAsync("record the start of the operation", BeginScript(), cancellationToken);
+
+    public string BeginScript() => $"""
         mkdir -p {Folder}
-        printf '%s\n' {PosixShell.Quote(ToJson())} > {Folder}/.new
+        printf '%s\n' {string.Join(' ', MoreLines().Prepend(ToJson()).Select(PosixShell.Quote))} > {Folder}/.new
         sync {Folder}/.new
         mv -f {Folder}/.new {Folder}/{Kind}
 
-        """.ReplaceLineEndings("\n"),
-        cancellationToken);
+        """.ReplaceLineEndings("\n");
 
     /// <summary>Returns one line. It has no '|', which separates the fields of a host's answer.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, GetType()).Replace("|", @"\u007c", StringComparison.Ordinal);
 
     public override string ToString() => "an unreadable record";
+
+    /// <summary>Returns the lines after the JSON, which <see cref="Query"/> does not read.</summary>
+    protected virtual IEnumerable<string> MoreLines() => [];
 
     protected static bool IsName(string? text) => NameText().IsMatch(text ?? "");
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Configuration.Topology;
@@ -67,4 +68,37 @@ internal sealed record MigrationRecord(IReadOnlyList<string> NewMembers, bool Ke
 
     public override string ToString() => $"Move-EtcdCluster -NewMember {string.Join(", ", NewMembers.Select(CommandText.Quote))}"
         + (KeepsOldMembers ? " -KeepOldMembers" : "");
+}
+
+/// <summary>The key of a Kubernetes object, and the revision of its last change in a snapshot; null if the snapshot lacks it.</summary>
+internal sealed record SelectedObject(string Key, long? Revision);
+
+/// <summary>Why kube-controller-manager was stopped. The control plane hosts have this record too.</summary>
+/// <param name="Owner">The user and the workstation that have the snapshot.</param>
+internal sealed record ObjectRestoreRecord(string SnapshotPath, string Owner) : OperationRecord(OperationKind.ObjectRestore)
+{
+    /// <summary>Reads the record with its <see cref="Objects"/>. The result is null if the host has no valid record.</summary>
+    public static HostQuery<ObjectRestoreRecord?> FullQuery { get; } = new(
+        $"file={Folder}/{OperationKind.ObjectRestore}\n[ ! -f \"$file\" ] || sed -e 1d -e 's/^/planned-object|/' \"$file\"", ReadFull)
+    {
+        Needs = [Query],
+    };
+
+    [JsonIgnore]
+    public IReadOnlyList<SelectedObject> Objects { get; init; } = [];
+
+    protected override bool IsValid => !string.IsNullOrEmpty(SnapshotPath) && Owner is not null;
+
+    public override string ToString()
+        => $"Restore-EtcdObject, with the snapshot {TerminalText.Line(SnapshotPath)} of {TerminalText.Line(Owner)}";
+
+    protected override IEnumerable<string> MoreLines()
+        => Objects.Select(item => string.Create(CultureInfo.InvariantCulture, $"{item.Revision}|{item.Key}"));
+
+    private static ObjectRestoreRecord? ReadFull(HostAnswer answer)
+    {
+        IEnumerable<SelectedObject> objects = answer.Rows("planned-object", 2).Select(
+            row => new SelectedObject(row[1], long.TryParse(row[0], CultureInfo.InvariantCulture, out long revision) ? revision : null));
+        return answer.Of(Query).OfType<ObjectRestoreRecord>().Select(record => record with { Objects = [.. objects] }).FirstOrDefault();
+    }
 }

@@ -7,33 +7,75 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Stops and starts the API server, the controller manager and the scheduler of a control plane node. Their manifests wait unchanged in
-/// <see cref="Folder"/>, so the components stay stopped after a reboot.
+/// Stops and starts some Kubernetes components of a control plane host. Their manifests wait unchanged in a folder, so the components stay
+/// stopped after a reboot. Each kind of operation has its own folder, and so starts only what it has stopped.
 /// </summary>
-internal static class StoppedControlPlane
+internal sealed class StoppedControlPlane
 {
-    public const string Folder = EtcdTopology.DefaultManifestDirectory + ".stopped";
+    public const string ControllerManager = "kube-controller-manager";
+
+    public const string RestoreFolder = Running + ".stopped";
+
+    private const string Running = EtcdTopology.DefaultManifestDirectory;
+    private const string ApiServer = "kube-apiserver";
+    private const string Scheduler = "kube-scheduler";
 
     // The kubelet's default grace period. An API server that cannot reach etcd uses all of it.
     private const int GraceSeconds = 30;
 
-    private const string Manifests = "kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml";
-
-    private const string Processes = "$(on_host_network kube-apiserver kube-controller-manager kube-scheduler)";
+    // A kubelet that misses a change in its manifest folder reads the folder again every 20 seconds.
+    private const int KubeletSeconds = 25;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
+    private readonly string[] _components;
+
+    private StoppedControlPlane(string folder, params string[] components)
+    {
+        Folder = folder;
+        _components = components;
+    }
+
+    public static StoppedControlPlane ForStackedRestore { get; } = new(RestoreFolder, ApiServer, ControllerManager, Scheduler);
+
+    public static StoppedControlPlane ForExternalRestore { get; } = new(RestoreFolder, ControllerManager, Scheduler);
+
+    public static StoppedControlPlane ForObjectRestore { get; } = new(Running + ".stopped-for-objects", ControllerManager);
+
+    public string Folder { get; }
+
     /// <summary>The result is true if a component's only manifest is waiting in <see cref="Folder"/>.</summary>
-    public static HostQuery<bool> Query { get; } = new(
+    public HostQuery<bool> IsStoppedQuery => field ??= new(
         $$"""
         for file in {{Folder}}/*.yaml; do
-            if [ -e "$file" ] && [ ! -e "{{EtcdTopology.DefaultManifestDirectory}}/${file##*/}" ]; then echo 'control-plane-stopped|'; fi
+            if [ -e "$file" ] && [ ! -e "{{Running}}/${file##*/}" ]; then echo 'control-plane-stopped|{{Folder}}'; fi
         done
         """.ReplaceLineEndings("\n"),
-        answer => answer.Value("control-plane-stopped") is not null);
+        answer => answer.Values("control-plane-stopped").Contains(Folder));
 
-    private static string Begin => MoveAsideScript.Functions
-        + $"running={EtcdTopology.DefaultManifestDirectory} stopped={Folder} outside={UnixPath.Parent(Folder)}\n";
+    public HostQuery<ControlPlanePods> Query => field ??= new(
+        MoveAsideScript.EndProcesses + $$"""
+        for name in {{Names}}; do
+            if [ -e "{{Running}}/$name.yaml" ] || [ -e "{{Folder}}/$name.yaml" ]; then echo "component-manifest|$name"; fi
+            [ -z "$(on_host_network "$name")" ] || echo "component-process|$name"
+            for file in {{Running}}/*; do
+                [ "${file##*/}" = "$name.yaml" ] || ! grep -qsE "^[^#]*image.*$name" "$file" || printf 'component-copy|%s\n' "$file"
+            done
+        done
+        """.ReplaceLineEndings("\n"),
+        ReadComponents)
+    {
+        Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")],
+    };
+
+    /// <summary>The script with which an operator starts the components. It overwrites no manifest.</summary>
+    public string ManualStart => $"for file in {Folder}/*.yaml; do to={Running}/${{file##*/}}; "
+        + $"[ ! -e $file ] || [ -e $to ] || mv $file $to; done; rmdir {Folder} 2>/dev/null || :";
+
+    private string Names => string.Join(' ', _components);
+
+    private string Begin => MoveAsideScript.Functions + MoveAsideScript.EndProcesses
+        + $"running={Running} stopped={Folder} outside={UnixPath.Parent(Folder)}\n";
 
     /// <summary>The result is true if the host's API server, stopped or not, is configured to use the member on that host.</summary>
     public static HostQuery<bool> IsStackedQuery(EtcdMember member)
@@ -41,53 +83,111 @@ internal static class StoppedControlPlane
         string[] hosts = ["127.0.0.1", "localhost", "::1", member.Address];
         string patterns = string.Join(' ', hosts.Select(host => "-e " + PosixShell.Quote("//" + EtcdUrls.HostAndPort(host, 0)[..^1])));
         return new(
-            $"if grep -hs -e --etcd-servers= {HostApiServer.Path} {Folder}/kube-apiserver.yaml | grep -qF {patterns}; then\n"
+            $"if grep -hs -e --etcd-servers= {HostApiServer.Path} {RestoreFolder}/kube-apiserver.yaml | grep -qF {patterns}; then\n"
                 + "echo 'stacked|'; fi",
             answer => answer.Value("stacked") is not null);
     }
 
     /// <summary>Moves the manifests away, and waits until the processes have exited. It is safe to repeat.</summary>
-    public static async Task StopAsync(HostSession session, CancellationToken cancellationToken)
+    public Task StopAsync(HostSession session, CancellationToken cancellationToken)
     {
-        string script = Begin + MoveAsideScript.EndProcesses + string.Create(CultureInfo.InvariantCulture, $$"""
+        // A kubelet whose API server keeps running normally stops the pods by itself, and is then not restarted.
+        int patience = _components.Contains(ApiServer) ? 0 : KubeletSeconds * 2;
+        string script = string.Create(CultureInfo.InvariantCulture, $$"""
+            processes() { on_host_network {{Names}}; }
             mkdir -p -- "$stopped"
-            for name in {{Manifests}}; do
-                [ -e "$running/$name" ] || continue
-                aside "$stopped/$name" "$outside/$name.$stamp"
-                aside "$running/$name" "$stopped/$name"
+            for name in {{Names}}; do
+                [ -e "$running/$name.yaml" ] || continue
+                aside "$stopped/$name.yaml" "$outside/$name.yaml.$stamp"
+                aside "$running/$name.yaml" "$stopped/$name.yaml"
             done
-            forget_pods
-            signal TERM {{Processes}}
             tries=0
-            while [ -n "{{Processes}}" ]; do
+            while :; do
+                [ "$tries" -ne {{patience}} ] || { forget_pods; signal TERM $(processes); }
+                [ -n "$(processes)" ] || break
                 tries=$((tries + 1))
-                [ "$tries" -lt {{GraceSeconds * 2}} ] || signal KILL {{Processes}}
-                [ "$tries" -lt {{GraceSeconds * 4}} ] || { echo 'the control plane processes keep running' >&2; exit 1; }
+                [ "$tries" -lt {{patience + (GraceSeconds * 2)}} ] || signal KILL $(processes)
+                [ "$tries" -lt {{patience + (GraceSeconds * 4)}} ] || { echo 'the control plane processes keep running' >&2; exit 1; }
                 sleep 0.5
             done
-
-            """).ReplaceLineEndings("\n");
-        (await session.ChangeAsync("stop the control plane", script, Timeout, cancellationToken)).ThrowIfFailed();
+            """);
+        return RunAsync(session, $"stop {this}", script, cancellationToken);
     }
 
     /// <summary>Renames <see cref="Folder"/> on a node that has left the cluster, so that its control plane stays stopped.</summary>
-    public static async Task AbandonAsync(HostSession session, CancellationToken cancellationToken)
-    {
-        string script = Begin + "aside \"$stopped\" \"$stopped.$stamp\"\n";
-        (await session.ChangeAsync("archive the control plane's manifests", script, Timeout, cancellationToken)).ThrowIfFailed();
-    }
+    public Task AbandonAsync(HostSession session, CancellationToken cancellationToken)
+        => RunAsync(session, "archive the control plane's manifests", "aside \"$stopped\" \"$stopped.$stamp\"", cancellationToken);
 
     /// <summary>Moves the manifests back, and does not wait. A manifest that somebody has created in the meantime is kept.</summary>
-    public static async Task StartAsync(HostSession session, CancellationToken cancellationToken)
+    public Task StartAsync(HostSession session, CancellationToken cancellationToken)
     {
-        string script = Begin + $$"""
-            for name in {{Manifests}}; do
-                if [ -e "$running/$name" ]; then aside "$stopped/$name" "$outside/$name.$stamp"
-                else aside "$stopped/$name" "$running/$name"; fi
+        string script = $$"""
+            for name in {{Names}}; do
+                if [ -e "$running/$name.yaml" ]; then aside "$stopped/$name.yaml" "$outside/$name.yaml.$stamp"
+                else aside "$stopped/$name.yaml" "$running/$name.yaml"; fi
             done
             rmdir -- "$stopped" 2>/dev/null || :
+            """;
+        return RunAsync(session, $"start {this}", script, cancellationToken);
+    }
 
-            """.ReplaceLineEndings("\n");
-        (await session.ChangeAsync("start the control plane", script, Timeout, cancellationToken)).ThrowIfFailed();
+    /// <summary>
+    /// Waits until each component with a manifest has a process. If that takes long, it restarts the kubelet once, because a pod keeps its
+    /// CrashLoopBackOff delay when its manifest returns.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>ControlPlaneStartTimeout</c>.</exception>
+    public async Task RequireRunningAsync(HostSession session, Poll poll, CancellationToken cancellationToken)
+    {
+        bool isKubeletRestarted = false;
+        while ((await session.QueryAsync(Query, cancellationToken)).NotRunning is [_, ..] missing)
+        {
+            if (!isKubeletRestarted && poll.Elapsed.TotalSeconds >= KubeletSeconds)
+            {
+                isKubeletRestarted = true;
+                await RunAsync(session, "restart the kubelet", "forget_pods", cancellationToken);
+            }
+
+            if (!await poll.NextAsync(cancellationToken))
+            {
+                throw new EtcdHostException(EtcdError.ControlPlaneStartTimeout, session.HostName, string.Join(", ", missing));
+            }
+        }
+    }
+
+    public override string ToString() => string.Join(", ", _components);
+
+    private ControlPlanePods ReadComponents(HostAnswer answer) => new(
+        [.. _components.Intersect(answer.Values("component-manifest"))], [.. _components.Intersect(answer.Values("component-process"))],
+        answer.Value("component-copy"), answer.State.Units[MemberSteps.KubeletUnit].IsRunning);
+
+    private async Task RunAsync(HostSession session, string what, string script, CancellationToken cancellationToken)
+        => (await session.ChangeAsync(what, $"{Begin}{script}\n".ReplaceLineEndings("\n"), Timeout, cancellationToken)).ThrowIfFailed();
+}
+
+/// <summary>The state of the components of a <see cref="StoppedControlPlane"/> on one host.</summary>
+/// <param name="Installed">The components that have kubeadm's manifest, also if this kind of operation has moved it away.</param>
+/// <param name="OtherManifest">Another file from which the kubelet would start one of the components; null if there is none.</param>
+internal sealed record ControlPlanePods(
+    IReadOnlyList<string> Installed, IReadOnlyList<string> Running, string? OtherManifest, bool IsKubeletRunning)
+{
+    public IReadOnlyList<string> NotRunning => [.. Installed.Except(Running)];
+
+    /// <summary>Why the components cannot be stopped and started again; null if they can.</summary>
+    public string? Obstacle
+    {
+        get
+        {
+            if (OtherManifest is not null)
+            {
+                return $"the kubelet also runs the manifest {TerminalText.Line(OtherManifest)}";
+            }
+
+            if (Running.Except(Installed).FirstOrDefault() is { } other)
+            {
+                return $"{other} runs without the manifest {EtcdTopology.DefaultManifestDirectory}/{other}.yaml";
+            }
+
+            return Installed.Count > 0 && !IsKubeletRunning ? "the kubelet is not running" : null;
+        }
     }
 }

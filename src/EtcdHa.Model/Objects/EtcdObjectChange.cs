@@ -6,7 +6,10 @@ public enum EtcdObjectChange
     /// <summary>The object is only in the snapshot.</summary>
     Deleted,
 
-    /// <summary>The object's key was written again. The object was updated, restored, or deleted and then created again.</summary>
+    /// <summary>The object was deleted, and another one has its name. It has another UID, or was created later if encrypted.</summary>
+    Replaced,
+
+    /// <summary>The cluster has the same object, which was updated or restored.</summary>
     Changed,
 
     /// <summary>The object is only in the cluster.</summary>

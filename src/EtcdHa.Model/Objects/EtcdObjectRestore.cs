@@ -18,7 +18,7 @@ public sealed record EtcdObjectRestore : ICompactJson
     /// <summary>The key in etcd.</summary>
     public required string Key { get; init; }
 
-    /// <summary>Why the object was not restored; empty if it is back.</summary>
+    /// <summary>Why the object was not restored, or may differ from the snapshot; empty if it is back.</summary>
     public required string Reason { get; init; }
 
     /// <summary>Returns the key and the state.</summary>

@@ -12,7 +12,7 @@ public enum EtcdObjectState
     /// <summary>The object is not restored on purpose, usually because a controller creates it again.</summary>
     LeftOut,
 
-    /// <summary>The cluster has another object with this name, which was not overwritten.</summary>
+    /// <summary>Another object has this name, or has replaced the owner of this claim, volume or Secret. It was kept.</summary>
     Conflict,
 
     /// <summary>The object was not created, or Kubernetes has deleted it again.</summary>

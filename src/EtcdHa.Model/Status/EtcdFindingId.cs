@@ -45,6 +45,9 @@ public enum EtcdFindingId
     /// <summary>A restore was interrupted or is still running.</summary>
     RestoreUnfinished,
 
+    /// <summary>Restore-EtcdObject was interrupted or is still running. It may have stopped kube-controller-manager.</summary>
+    ObjectRestoreUnfinished,
+
     /// <summary>An upgrade or downgrade was paused or interrupted, or is still running.</summary>
     UpgradeUnfinished,
 

@@ -14,6 +14,9 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Whether the operator has pressed Ctrl+C.</summary>
     private protected bool IsInterrupted => _stop.IsCancellationRequested;
 
+    /// <summary>How long to wait after Ctrl+C for work that must undo a change first; null if there is no such change.</summary>
+    private protected virtual TimeSpan? UndoTimeout => null;
+
     /// <summary>Runs <c>ProcessRecordAsync</c>. An override that only collects input need not call this method.</summary>
     protected override void ProcessRecord() => Run(ProcessRecordAsync);
 
@@ -49,5 +52,6 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Returns true if the cmdlet keeps an output object, to write it later. Called on any thread.</summary>
     private protected virtual bool TryHold(object? output) => false;
 
-    private void Run(Func<IPipeline, CancellationToken, Task> work) => new PipelinePump(this, TryHold, _work, _stop.Token).Run(work);
+    private void Run(Func<IPipeline, CancellationToken, Task> work)
+        => new PipelinePump(this, TryHold, _work, _stop.Token) { UndoTimeout = () => UndoTimeout }.Run(work);
 }

@@ -34,6 +34,9 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryHold, 
     private long _lastWaitReport = Stopwatch.GetTimestamp();
     private volatile bool _closed;
 
+    /// <inheritdoc cref="AsyncCmdlet.UndoTimeout"/>
+    public Func<TimeSpan?> UndoTimeout { get; init; } = () => null;
+
     /// <summary>Runs the work and waits until it ends. Call this method on the pipeline thread.</summary>
     /// <exception cref="PipelineStoppedException">The command was stopped.</exception>
     public void Run(Func<IPipeline, CancellationToken, Task> asyncWork)
@@ -189,11 +192,11 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryHold, 
             t => _ = t.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         try
         {
-            ended.Wait(CleanUpTimeout, stop);
+            ended.Wait(UndoTimeout() ?? CleanUpTimeout, stop);
         }
         catch (OperationCanceledException)
         {
-            ended.Wait(StopTimeout, CancellationToken.None);
+            ended.Wait(UndoTimeout() ?? StopTimeout, CancellationToken.None);
         }
     }
 

@@ -158,6 +158,9 @@ public static class Display
         _ => row.Member.Name,
     };
 
+    /// <summary>Returns the group heading of a Kubernetes object.</summary>
+    public static string Group(EtcdObjectDifference difference) => difference.SnapshotPath;
+
     /// <summary>Returns the group heading of a backup.</summary>
     public static string Group(EtcdBackup backup) => backup.Cluster;
 

@@ -363,7 +363,7 @@
     <Column As="Bytes" Align="Right">OldSize</Column>
     <Column>Name</Column>
   </Table>
-  <Table Type="EtcdObjectDifference" Wrap="true">
+  <Table Type="EtcdObjectDifference" Group="SnapshotPath" Wrap="true">
     <Column>Change</Column>
     <Column As="Bytes" Align="Right">Size</Column>
     <Column>ResourceType</Column>

@@ -1,4 +1,5 @@
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Lab.Tests.Objects;
 using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
@@ -9,6 +10,8 @@ namespace EtcdHa.Lab.Tests;
 [RealStabilityPeriod]
 public sealed class RealKubernetesTests
 {
+    private const string RestoreShop = "Compare-EtcdSnapshot ./shop.db -Namespace shop | Restore-EtcdObject";
+
     [LabFact]
     [Integration]
     public async Task A_cluster_is_installed_renewed_changed_backed_up_and_restored_and_no_acknowledged_write_is_lost()
@@ -61,6 +64,79 @@ public sealed class RealKubernetesTests
 
         IEnumerable<EtcdFindingId> Findings()
             => folder.Succeed("(T | Get-EtcdCluster -Timeout 120).Findings").As<EtcdFinding>().Select(f => f.Id);
+    }
+
+    [LabFact]
+    [Integration]
+    public void Restored_objects_survive_the_garbage_collectors_of_two_control_plane_nodes()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        LabHost[] controlPlane = [hosts[1], hosts[2]];
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder, $"{hosts[0].Name}={hosts[0].Address}");
+        InitControlPlane(folder, controlPlane);
+        Shop shop = new Shop(controlPlane[0], "shop").Create();
+        string uids = shop.Uids();
+        folder.Succeed("T | Backup-EtcdCluster ./shop.db");
+        shop.DeleteDeployment();
+        shop.Delete();
+        string[] apiServers = [.. controlPlane.Select(host => host.ApiServerProcess())];
+        string[] controllers = [.. controlPlane.Select(ControllerProcesses)];
+
+        folder.Succeed(RestoreShop);
+
+        Assert.Equal(uids, shop.Uids());
+        Assert.Equal(apiServers, controlPlane.Select(host => host.ApiServerProcess()));
+        Assert.All(controlPlane, (host, index) => Assert.NotEqual(controllers[index], ControllerProcesses(host)));
+        shop.RequireDeploymentSurvivesRelabeling();
+
+        static string ControllerProcesses(LabHost host) => host.Root("pgrep -x kube-controller");
+    }
+
+    [LabFact]
+    public void Objects_are_refused_beside_an_unlisted_control_plane_node_until_it_is_dead_and_declared_lost()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder, $"{hosts[0].Name}={hosts[0].Address}");
+        InitControlPlane(folder, hosts[1]);
+        hosts[2].KubeadmJoin(hosts[1]);
+        Shop shop = new Shop(hosts[1], "shop").Create();
+        folder.Succeed("T | Backup-EtcdCluster ./shop.db");
+        shop.DeleteDeployment();
+        string declared = $"{RestoreShop} -LostHost {hosts[2].Name}";
+
+        Assert.Equal("ControllerManagerNotStoppable", folder.ErrorOf(declared));
+
+        LabEnvironment.Lab("cut", hosts[2].Name);
+        shop.Await($"get endpointslice kubernetes --namespace default | grep -c {hosts[2].Address} | grep -qx 0");
+        Assert.Equal("ControllerManagerNotStoppable", folder.ErrorOf(RestoreShop));
+        folder.Succeed(declared);
+        shop.RequireDeploymentSurvivesRelabeling();
+    }
+
+    [LabFact]
+    public void A_rollback_restarts_a_controller_manager_that_has_no_leader_election()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Build(lab.Folder, $"{hosts[0].Name}={hosts[0].Address}");
+        InitControlPlane(folder, hosts[1]);
+        hosts[1].Root(
+            """
+            sed -i s/leader-elect=true/leader-elect=false/ /etc/kubernetes/manifests/*
+            until [ "$(pgrep -a '^kube-' | grep -c leader-elect=false)" = 2 ]; do sleep 1; done
+            """,
+            timeoutSec: 180);
+        Shop shop = new Shop(hosts[1], "shop").Create();
+        folder.Succeed("T | Backup-EtcdCluster ./shop.db");
+        shop.DeleteDeployment();
+        string scheduler = hosts[1].Root("pgrep -x kube-scheduler");
+
+        folder.Succeed("T | Restore-EtcdCluster -SnapshotPath ./shop.db -ClusterName infra0 -Rollback", TimeSpan.FromMinutes(10));
+
+        shop.RequireDeploymentSurvivesRelabeling();
+        Assert.NotEqual(scheduler, hosts[1].Root("pgrep -x kube-scheduler"));
     }
 
     [LabFact]

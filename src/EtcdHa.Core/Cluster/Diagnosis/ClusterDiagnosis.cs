@@ -102,6 +102,7 @@ internal static class ClusterDiagnosis
             .. CertificateFindings.OfUnsupported(advice),
             .. CertificateFindings.OfControlPlane(advice),
             .. NodeFindings.Of(advice),
+            .. ControllerFindings.Of(advice),
             .. KubeadmConfigFindings.Of(advice),
             .. BackupFindings.Of(advice),
             .. BackupFindings.OfVerification(advice),

@@ -12,6 +12,7 @@ internal static class Runbooks
         NotInstalled or NeverStarted or BootstrapEnabled => "Install",
         LocalStateStale or MemberListGuessed => "TakeOverCluster",
         QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
+        ObjectRestoreUnfinished => "DeletedObjects",
         ClusterDataLost => "DataLoss",
         UpgradeUnfinished => "UpgradeRollback",
         MigrationUnfinished => "MigrateToExternalEtcd",

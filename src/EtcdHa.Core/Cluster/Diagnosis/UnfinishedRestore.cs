@@ -18,9 +18,7 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
     private const string CannotResume = "you cannot resume";
     private const string Unwanted = "the restore is no longer wanted";
 
-    private static readonly string StartControlPlane = ShellSteps.Shell(
-        $"for file in {StoppedControlPlane.Folder}/*.yaml; do to={EtcdTopology.DefaultManifestDirectory}/${{file##*/}}; "
-            + $"[ ! -e $file ] || [ -e $to ] || mv $file $to; done; rmdir {StoppedControlPlane.Folder} 2>/dev/null || :");
+    private static readonly string StartControlPlane = ShellSteps.Shell(StoppedControlPlane.ForStackedRestore.ManualStart);
 
     // A host that was unreachable can still have the record of an earlier restore.
     private readonly RestoreRecord _record = marked.Select(host => host.Restore!).MaxBy(record => record.Revisions.First)!;

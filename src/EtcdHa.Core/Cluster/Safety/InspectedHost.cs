@@ -179,6 +179,7 @@ internal sealed partial record InspectedHost(
         HostQuery<bool> isStacked = topology.ManagedBy == EtcdManager.Kubeadm
             ? StoppedControlPlane.IsStackedQuery(member)
             : new("", _ => true);
+        HostQuery<bool> isStopped = StoppedControlPlane.ForStackedRestore.IsStoppedQuery;
         HostKind kind = HostKind.Of(topology);
         HostQuery<ManifestFolder?> folder = If(FactParts.Causes, ManifestFolder.Query, kind.HasStaticPod);
         HostQuery<KubeadmNode?> node = If(FactParts.Faults, KubeadmNode.Query(topology), kind == HostKind.KubernetesNode);
@@ -187,7 +188,7 @@ internal sealed partial record InspectedHost(
             Needs =
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
-                free, holder, timer, kubelet, files, restoreBytes, damage, StoppedControlPlane.Query, unit, isStacked, folder, node,
+                free, holder, timer, kubelet, files, restoreBytes, damage, isStopped, unit, isStacked, folder, node,
             ],
         };
 
@@ -216,7 +217,7 @@ internal sealed partial record InspectedHost(
                 OtherEtcdManifests = answer.Of(folder)?.OtherEtcds ?? [],
                 Node = answer.Of(node),
                 HasLeftControlPlane = HasLeft(answer),
-                IsControlPlaneStopped = answer.Of(StoppedControlPlane.Query),
+                IsControlPlaneStopped = answer.Of(isStopped),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),
                 KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null

@@ -6,4 +6,6 @@ internal sealed record RestoreObjectsRequest() : ChangeRequest(ClusterOperation.
     public override FactParts Needs => FactParts.Quorum;
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts) => NoQuorumRefusal(facts);
+
+    public override bool IsReady(ClusterFacts facts) => facts.CanLock;
 }

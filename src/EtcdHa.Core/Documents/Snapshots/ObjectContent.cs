@@ -7,11 +7,22 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <summary>An entry of an object's <c>ownerReferences</c>.</summary>
 internal sealed record ObjectOwner(string Kind, string Name, string Uid)
 {
+    /// <summary>Checks whether a key has the owner's name, and a resource type that is a plural of its kind, as in "policies".</summary>
+    public bool IsAt(ObjectKey key)
+    {
+        string type = key.ResourceType.Split('.')[0];
+        return key.Name == Name && Kind.Length > 1 && type.Length <= Kind.Length + 2
+            && type.StartsWith(Kind[..^1], StringComparison.OrdinalIgnoreCase);
+    }
+
     public override string ToString() => $"{Kind} {Name}";
 }
 
 /// <summary>The PersistentVolumeClaim that a volume is bound to.</summary>
 internal sealed record BoundClaim(ObjectKey Key, string Uid);
+
+/// <summary>A version in a CustomResourceDefinition.</summary>
+internal sealed record DefinedVersion(string Name, bool IsServed, bool IsStorage);
 
 /// <summary>
 /// The few fields of a Kubernetes object that decide whether it can be restored. The field numbers are from the files generated.proto in
@@ -19,7 +30,15 @@ internal sealed record BoundClaim(ObjectKey Key, string Uid);
 /// </summary>
 internal sealed record ObjectContent(string ApiVersion, string Uid)
 {
+    /// <summary>The API version without its group.</summary>
+    public string Version => ApiVersion.Split('/')[^1];
+
     public bool IsBeingDeleted { get; init; }
+
+    public IReadOnlyList<string> Finalizers { get; init; } = [];
+
+    /// <summary>The versions of a definition, which the API server stores in the format of apiextensions.k8s.io/v1beta1.</summary>
+    public IReadOnlyList<DefinedVersion> Versions { get; init; } = [];
 
     public IReadOnlyList<ObjectOwner> Owners { get; init; } = [];
 
@@ -71,6 +90,7 @@ internal sealed record ObjectContent(string ApiVersion, string Uid)
         var content = new ObjectContent(apiVersion, uid)
         {
             IsBeingDeleted = metadata.All("deletionTimestamp", 9).Any(),
+            Finalizers = [.. metadata.All("finalizers", 14).Select(Line)],
             Owners =
             [
                 .. metadata.All("ownerReferences", 13)
@@ -86,9 +106,10 @@ internal sealed record ObjectContent(string ApiVersion, string Uid)
                 IsRetained = Spec()["persistentVolumeReclaimPolicy", 5].Text == "Retain",
             },
             ObjectKey.Claims => content with { Volume = ObjectKey.Below(ObjectKey.Volumes, Spec()["volumeName", 3].Text) },
+            ObjectKey.Definitions => content with { Versions = [.. Spec().All("versions", 7).Select(VersionOf)] },
             ObjectKey.ApiServices => content with { IsLocalApi = !Spec().All("service", 1).Any() },
             "jobs" => content with { IsFinished = root["status", 3].All("conditions", 1).Any(IsFinalCondition) },
-            "secrets" => content with
+            ObjectKey.Secrets => content with
             {
                 IsToken = root["type", 3].Text is "kubernetes.io/service-account-token" or "bootstrap.kubernetes.io/token",
             },
@@ -117,6 +138,9 @@ internal sealed record ObjectContent(string ApiVersion, string Uid)
         ObjectKey? key = ObjectKey.Below(ObjectKey.Claims, $"{reference["namespace", 2].Text}/{reference["name", 3].Text}");
         return uid.Length > 0 && key is not null ? new(key, uid) : null;
     }
+
+    private static DefinedVersion VersionOf(ObjectField version)
+        => new(Line(version["name", 1]), version["served", 2].IsTrue, version["storage", 3].IsTrue);
 
     private static bool IsFinalCondition(ObjectField condition)
         => condition["type", 1].Text is "Complete" or "Failed" && condition["status", 2].Text == "True";

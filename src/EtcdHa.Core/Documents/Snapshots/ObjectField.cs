@@ -14,6 +14,8 @@ internal abstract class ObjectField
     /// <summary>0 if the field is missing.</summary>
     public abstract long Number { get; }
 
+    public abstract bool IsTrue { get; }
+
     /// <summary>A field that does not exist has no children.</summary>
     public ObjectField this[string name, int number] => All(name, number).FirstOrDefault() ?? Missing;
 
@@ -53,6 +55,8 @@ internal abstract class ObjectField
 
         public override long Number => element.ValueKind == JsonValueKind.Number && element.TryGetInt64(out long number) ? number : 0;
 
+        public override bool IsTrue => element.ValueKind == JsonValueKind.True;
+
         public override IEnumerable<ObjectField> All(string name, int number)
         {
             if (element.ValueKind != JsonValueKind.Object || !element.TryGetProperty(name, out JsonElement child))
@@ -74,6 +78,8 @@ internal abstract class ObjectField
         public override string Text => bytes.ToStringUtf8();
 
         public override long Number => integer;
+
+        public override bool IsTrue => integer != 0;
 
         public override IEnumerable<ObjectField> All(string name, int number)
         {

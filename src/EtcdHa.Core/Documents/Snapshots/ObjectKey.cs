@@ -13,11 +13,19 @@ internal sealed record ObjectKey(string Text, string ResourceType, string Namesp
     public const string Claims = "persistentvolumeclaims";
     public const string Volumes = "persistentvolumes";
     public const string Services = "services";
+    public const string Secrets = "secrets";
+    public const string Events = "events";
 
     private const string Root = "/registry/";
 
     public bool IsCustomResource
         => ResourceType.Contains('.', StringComparison.Ordinal) && ResourceType is not (Definitions or ApiServices);
+
+    /// <summary>Whether the object stands for something that applying the manifests again does not bring back.</summary>
+    public bool HoldsData => ResourceType is Claims or Volumes or Secrets;
+
+    /// <summary>Like <see cref="Namespace"/>, but a Namespace counts as part of itself.</summary>
+    public string Scope => ResourceType == Namespaces ? Name : Namespace;
 
     /// <summary>The namespace and the name, such as <c>shop/web</c>.</summary>
     public string FullName => Namespace.Length == 0 ? Name : $"{Namespace}/{Name}";

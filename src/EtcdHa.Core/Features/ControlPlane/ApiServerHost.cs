@@ -62,6 +62,17 @@ internal sealed class ApiServerHost(
     public async Task InspectAsync(CancellationToken cancellationToken)
         => Found = await session.QueryAsync(HostApiServer.Query, cancellationToken);
 
+    /// <summary>Returns null if the host has no manifest, or lacks the file that the manifest names.</summary>
+    public async Task<EncryptionConfiguration?> ReadEncryptionAsync(IReadOnlyList<string> types, CancellationToken cancellationToken)
+    {
+        if (Found.Manifest?.EncryptionConfigPath is { } path)
+        {
+            return await session.QueryAsync(EncryptionConfiguration.Query(path, types), cancellationToken);
+        }
+
+        return Found.Manifest is null ? null : EncryptionConfiguration.None;
+    }
+
     public async Task<bool?> IsReadyAsync(CancellationToken cancellationToken)
     {
         bool isConnected = false;

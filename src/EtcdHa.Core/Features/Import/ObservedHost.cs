@@ -29,7 +29,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
-    private const string StoppedApiServer = StoppedControlPlane.Folder + "/kube-apiserver.yaml";
+    private const string StoppedApiServer = StoppedControlPlane.RestoreFolder + "/kube-apiserver.yaml";
 
     // Detects the two kinds of etcd that another tool manages: one that runs as its own systemd unit, and the stacked etcd of a control
     // plane node. An etcd counts as stacked if the host's API server connects to it through a loopback address.

@@ -32,17 +32,17 @@ internal sealed class ClusterObjects(ClusterContext context, EtcdMember endpoint
         }
     }
 
-    /// <summary>Returns the objects whose keys match.</summary>
+    /// <summary>Returns the keys of all objects except Events, which can outnumber the others by far.</summary>
     /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
-    public async Task<Dictionary<ObjectKey, StoredObject>> FindAsync(Func<ObjectKey, bool> matches, CancellationToken cancellationToken)
+    public async Task<IReadOnlySet<ObjectKey>> ListAsync(CancellationToken cancellationToken)
     {
-        List<ObjectKey> keys = [];
+        HashSet<ObjectKey> keys = [];
         await ReadKeysAsync(Visit, cancellationToken);
-        return await ReadAsync(keys, cancellationToken);
+        return keys;
 
         void Visit(ReadOnlySpan<byte> key, long revision)
         {
-            if (ObjectKey.Parse(key) is { } parsed && matches(parsed))
+            if (ObjectKey.Parse(key) is { ResourceType: not ObjectKey.Events } parsed)
             {
                 keys.Add(parsed);
             }
@@ -64,6 +64,23 @@ internal sealed class ClusterObjects(ClusterContext context, EtcdMember endpoint
         return found.OfType<StoredObject>().ToDictionary(stored => stored.Key);
     }
 
+    /// <summary>Returns null if the object does not exist.</summary>
+    /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
+    public Task<StoredObject?> ReadAsync(ObjectKey key, CancellationToken cancellationToken)
+        => CallAsync(EtcdError.KeyListFailed, "get", (etcd, limit) => GetAsync(etcd, key, limit), cancellationToken);
+
+    /// <summary>Returns the advertised addresses of the running API servers. Each keeps a key alive with an etcd lease.</summary>
+    /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
+    public async Task<IEnumerable<string>> ApiServerAddressesAsync(CancellationToken cancellationToken)
+    {
+        const string Folder = "/registry/masterleases";
+        var request = new RangeRequest { Key = ByteString.CopyFromUtf8(Folder + "/"), RangeEnd = ByteString.CopyFromUtf8(Folder + "0") };
+        RangeResponse answer = await CallAsync(
+            EtcdError.KeyListFailed, "get", async (etcd, limit) => await etcd.Kv.RangeAsync(request, cancellationToken: limit),
+            cancellationToken);
+        return answer.Kvs.Select(entry => entry.Key.ToStringUtf8().Split('/')[^1]);
+    }
+
     /// <summary>Sends requests that write, over one connection.</summary>
     /// <exception cref="EtcdClusterException"><c>ObjectWriteFailed</c>.</exception>
     public Task WriteAsync(Func<EtcdConnection, CancellationToken, Task> write, CancellationToken cancellationToken)
@@ -79,9 +96,12 @@ internal sealed class ClusterObjects(ClusterContext context, EtcdMember endpoint
 
     private static async Task<StoredObject?> GetAsync(EtcdConnection etcd, ObjectKey key, CancellationToken cancellationToken)
     {
-        var request = new RangeRequest { Key = ByteString.CopyFromUtf8(key.Text) };
-        RangeResponse answer = await etcd.Kv.RangeAsync(request, cancellationToken: cancellationToken);
-        return answer.Kvs is [var entry] ? new(key, entry) : null;
+        ByteString[] keys = [ByteString.CopyFromUtf8(key.Text), RestoredKey.Of(key)];
+        var request = new TxnRequest { Success = { keys.Select(one => new RequestOp { RequestRange = new() { Key = one } }) } };
+        TxnResponse answer = await etcd.Kv.TxnAsync(request, cancellationToken: cancellationToken);
+        return answer.Responses.Select(one => one.ResponseRange.Kvs.FirstOrDefault()).ToArray() is [{ } entry, var restoredKey]
+            ? new(key, entry) { RestoredFrom = RestoredKey.Read(restoredKey, entry) }
+            : null;
     }
 
     private Task<T> CallAsync<T>(

@@ -1,20 +1,43 @@
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 
 namespace EtcdHa.Core.Features.Objects;
 
-/// <summary>Selects objects by their keys. Each function is null if it does not limit the selection.</summary>
-internal sealed record ObjectFilter(Func<string, bool>? Namespace, Func<string, bool>? ResourceType, Func<string, bool>? Name)
+/// <summary>One value of a filter parameter of Compare-EtcdSnapshot.</summary>
+internal sealed record ObjectPattern(string Parameter, string Text, Func<string, bool> IsMatch)
 {
-    /// <summary>A Namespace counts as part of itself. Only the value of a volume shows its namespace, so check that separately.</summary>
+    /// <summary>Returns the patterns as the arguments of a command.</summary>
+    public static string Arguments(IEnumerable<ObjectPattern> patterns) => string.Join(
+        ' ', patterns.GroupBy(p => p.Parameter, p => CommandText.Argument(p.Text), (name, texts) => $"-{name} {string.Join(", ", texts)}"));
+}
+
+/// <summary>Selects objects by their keys. An empty list does not limit the selection, but Events need a resource type.</summary>
+internal sealed record ObjectFilter(
+    IReadOnlyList<ObjectPattern> Namespaces, IReadOnlyList<ObjectPattern> ResourceTypes, IReadOnlyList<ObjectPattern> Names)
+{
+    public IEnumerable<ObjectPattern> Patterns => [.. Namespaces, .. ResourceTypes, .. Names];
+
+    /// <summary>Only the value of a volume shows its namespace, so check that separately.</summary>
     public bool Matches(ObjectKey key)
     {
-        // As with kubectl, the API group may be omitted.
-        bool hasType = ResourceType is null || ResourceType(key.ResourceType) || ResourceType(key.ResourceType.Split('.')[0]);
-        string space = key.ResourceType == ObjectKey.Namespaces ? key.Name : key.Namespace;
-        bool hasNamespace = Namespace is null || NeedsClaim(key) || (space.Length > 0 && Namespace(space));
-        return hasType && hasNamespace && (Name is null || Name(key.Name));
+        bool hasType = ResourceTypes.Count == 0 ? key.ResourceType != ObjectKey.Events : OfType(key).Any();
+        bool hasNamespace = Namespaces.Count == 0 || NeedsClaim(key) || OfNamespace(key).Any();
+        return hasType && hasNamespace && (Names.Count == 0 || OfName(key).Any());
     }
 
     /// <summary>Checks whether the object is a volume, which belongs to the namespace of its claim.</summary>
-    public bool NeedsClaim(ObjectKey key) => Namespace is not null && key.ResourceType == ObjectKey.Volumes;
+    public bool NeedsClaim(ObjectKey key) => Namespaces.Count > 0 && key.ResourceType == ObjectKey.Volumes;
+
+    /// <summary>Returns the patterns that select an object.</summary>
+    /// <param name="claim">The claim of a volume; otherwise null.</param>
+    public IEnumerable<ObjectPattern> PatternsOf(ObjectKey key, ObjectKey? claim)
+        => OfNamespace(claim ?? key).Concat(OfType(key)).Concat(OfName(key));
+
+    public IEnumerable<ObjectPattern> OfNamespace(ObjectKey key) => Namespaces.Where(p => key.Scope.Length > 0 && p.IsMatch(key.Scope));
+
+    // As with kubectl, the API group may be omitted.
+    private IEnumerable<ObjectPattern> OfType(ObjectKey key)
+        => ResourceTypes.Where(p => p.IsMatch(key.ResourceType) || p.IsMatch(key.ResourceType.Split('.')[0]));
+
+    private IEnumerable<ObjectPattern> OfName(ObjectKey key) => Names.Where(p => p.IsMatch(key.Name));
 }

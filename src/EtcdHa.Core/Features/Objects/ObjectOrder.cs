@@ -10,9 +10,6 @@ internal enum ObjectStage
     Storage,
     Services,
     Workloads,
-
-    /// <summary>The volumes whose storage would be deleted if the garbage collector deleted their claims again.</summary>
-    VolumesOfOwnedClaims,
     Webhooks,
 }
 
@@ -27,21 +24,18 @@ internal sealed record PlannedObject(StoredObject Saved, IReadOnlyList<ObjectKey
 
     /// <summary>Later than the stage of its type if the object has to wait for something that it needs.</summary>
     public ObjectStage Stage { get; init; }
-
-    /// <summary>Whether the object must be written at once, because the controller of its owner would create another one.</summary>
-    public bool FollowsOwner { get; init; }
 }
 
 /// <summary>
-/// Sorts objects so that no controller misses one. A controller would create an empty claim or a new password instead, and the garbage
-/// collector deletes an object whose owner does not exist.
+/// Sorts objects so that no operator misses one, and creates an empty claim or a new password instead. If a restore stops halfway, the
+/// order also leaves no dependent without its owner, and no volume without its claim.
 /// </summary>
 internal static class ObjectOrder
 {
     // The token controller deletes a token Secret whose account is missing, so the accounts come first.
     private static readonly Dictionary<ObjectStage, string[]> Types = new()
     {
-        [ObjectStage.Namespaces] = [ObjectKey.Namespaces, ObjectKey.Definitions],
+        [ObjectStage.Namespaces] = [ObjectKey.Definitions, ObjectKey.Namespaces],
         [ObjectStage.Configuration] =
         [
             "serviceaccounts", "secrets", "configmaps", "clusterroles", "roles", "clusterrolebindings", "rolebindings", "networkpolicies",
@@ -62,24 +56,17 @@ internal static class ObjectOrder
     private static readonly Dictionary<string, (ObjectStage Stage, int Rank)> Places = Types
         .SelectMany(stage => stage.Value.Select((type, rank) => KeyValuePair.Create(type, (stage.Key, rank)))).ToDictionary();
 
-    /// <summary>
-    /// Checks for the ServiceAccount that Kubernetes creates as soon as its namespace exists. It is written before the namespace, so that
-    /// it keeps its UID and its image pull secrets.
-    /// </summary>
-    public static bool IsDefaultAccount(ObjectKey key) => key is { ResourceType: "serviceaccounts", Name: "default" };
-
     /// <returns>The objects in order, without those that need each other in a cycle.</returns>
     public static List<PlannedObject> Sort(IReadOnlyList<PlannedObject> objects)
     {
         HashSet<ObjectKey> planned = [.. objects.Select(item => item.Key)];
-        HashSet<ObjectKey> owned = [.. objects.Where(item => item.Owners.Count > 0).Select(item => item.Key)];
         ILookup<ObjectKey, PlannedObject> dependents = objects.SelectMany(item => item.Needs, (item, need) => (item, need))
             .ToLookup(pair => pair.need, pair => pair.item);
         Dictionary<ObjectKey, int> awaited = objects.ToDictionary(item => item.Key, item => item.Needs.Count(planned.Contains));
-        PriorityQueue<PlannedObject, (bool, ObjectStage, int, long)> ready = new();
+        PriorityQueue<PlannedObject, (ObjectStage, int, long)> ready = new();
         foreach (PlannedObject item in objects.Where(item => awaited[item.Key] == 0))
         {
-            Enqueue(item, followsOwner: false);
+            Enqueue(item);
         }
 
         List<PlannedObject> sorted = [];
@@ -93,34 +80,17 @@ internal static class ObjectOrder
                 awaited[dependent.Key]--;
                 if (awaited[dependent.Key] == 0)
                 {
-                    // A Deployment that is owned by a ConfigMap must still wait for the claims.
-                    Enqueue(dependent, dependent.Owners.Contains(next.Key) && PlaceOf(dependent.Key).Stage <= stage);
+                    Enqueue(dependent);
                 }
             }
         }
 
         return sorted;
 
-        void Enqueue(PlannedObject item, bool followsOwner)
+        void Enqueue(PlannedObject item)
         {
-            (ObjectStage own, int rank) = PlaceOf(item.Key);
-            if (IsDefaultAccount(item.Key) && planned.Contains(item.Key.NamespaceKey!))
-            {
-                own = ObjectStage.Namespaces;
-                rank = -1;
-            }
-
-            if (item.Saved.Content is { Claim: { } claim, IsRetained: false } && owned.Contains(claim.Key))
-            {
-                own = ObjectStage.VolumesOfOwnedClaims;
-            }
-
-            // Of several ReplicaSets, the newest is usually in use.
-            long age = followsOwner ? -item.Saved.Entry.CreateRevision : item.Saved.Entry.CreateRevision;
-            ready.Enqueue(item with { Stage = own, FollowsOwner = followsOwner }, (!followsOwner, own, rank, age));
+            (ObjectStage own, int rank) = Places.GetValueOrDefault(item.Key.ResourceType, (ObjectStage.Workloads, 0));
+            ready.Enqueue(item with { Stage = own }, (own, rank, item.Saved.Entry.CreateRevision));
         }
     }
-
-    private static (ObjectStage Stage, int Rank) PlaceOf(ObjectKey key)
-        => Places.GetValueOrDefault(key.ResourceType, (ObjectStage.Workloads, 0));
 }

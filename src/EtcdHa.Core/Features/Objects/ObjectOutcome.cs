@@ -8,26 +8,46 @@ internal sealed record ObjectOutcome(EtcdObjectState State, string Reason = "")
 {
     public static ObjectOutcome Restored { get; } = new(EtcdObjectState.Restored);
 
+    public static ObjectOutcome Replaced { get; } = Conflict("another object has its name now");
+
+    public static ObjectOutcome Changed { get; } = Present("it has changed since the snapshot, and was kept");
+
+    public static ObjectOutcome RestoredEarlier { get; } = Present("an earlier run has restored it, and its present content was kept");
+
+    public static ObjectOutcome Created { get; } = LeftOut("it was created after the snapshot, and was kept");
+
+    public static ObjectOutcome OwnerReplaced { get; } = LeftOut("it belongs to an object that has been replaced");
+
+    /// <summary>Whether the cluster has the snapshot's object.</summary>
+    public bool Exists => State is EtcdObjectState.Restored or EtcdObjectState.AlreadyPresent;
+
+    public static ObjectOutcome Present(string reason = "") => new(EtcdObjectState.AlreadyPresent, reason);
+
     public static ObjectOutcome LeftOut(string reason) => new(EtcdObjectState.LeftOut, reason);
+
+    public static ObjectOutcome Conflict(string reason) => new(EtcdObjectState.Conflict, reason);
 
     public static ObjectOutcome Failed(string reason) => new(EtcdObjectState.Failed, reason);
 
     /// <summary>Decides whether the object under a key is the one from the snapshot.</summary>
     public static ObjectOutcome OfExisting(StoredObject saved, StoredObject present)
     {
-        if (saved.Content is not null && present.Content is not null)
+        if (!present.Is(saved.Identity))
         {
-            if (saved.Content.Uid != present.Content.Uid)
-            {
-                return new(EtcdObjectState.Conflict, "the cluster has an object with this name and another UID");
-            }
-
-            return present.Content.IsBeingDeleted ? Failed("Kubernetes is deleting the object") : new(EtcdObjectState.AlreadyPresent);
+            return Replaced;
         }
 
-        // A key keeps its create revision until it is deleted.
-        return saved.Entry.Value == present.Entry.Value || saved.Entry.CreateRevision == present.Entry.CreateRevision
-            ? new(EtcdObjectState.AlreadyPresent)
-            : new(EtcdObjectState.Conflict, "the cluster has an object with this name, whose UID cannot be compared because of encryption");
+        if (present.Content is { IsBeingDeleted: true })
+        {
+            return Failed("Kubernetes is deleting the object");
+        }
+
+        if (saved.Entry.Value == present.Entry.Value)
+        {
+            return Present();
+        }
+
+        // A rewrite changes the value too, so the difference need not be an edit.
+        return present.RestoredFrom == saved.Entry.CreateRevision ? RestoredEarlier : Changed;
     }
 }

@@ -13,6 +13,17 @@ internal sealed record ObjectPlan(
 {
     /// <summary>The objects in the cluster whose content a check would have needed, but that are encrypted.</summary>
     public IReadOnlyCollection<ObjectKey> Unchecked { get; init; } = [];
+
+    /// <summary>The snapshot's versions of all selected objects that may be restored, also of those that exist.</summary>
+    public IReadOnlyList<StoredObject> Selected { get; init; } = [];
+
+    /// <summary>Returns the versions of a custom resource's type; empty for another object, or if the definition is encrypted.</summary>
+    public IReadOnlyList<DefinedVersion> VersionsOf(ObjectKey key)
+    {
+        StoredObject? definition = key.DefinitionKey is not { } type ? null
+            : Present.GetValueOrDefault(type) ?? Creations.FirstOrDefault(item => item.Key == type)?.Saved;
+        return definition?.Content?.Versions ?? [];
+    }
 }
 
 /// <summary>Decides which objects can be created. The API server checks none of this, because the objects do not pass through it.</summary>
@@ -22,9 +33,13 @@ internal sealed class ObjectPlanner
     private readonly Dictionary<ObjectKey, StoredObject> _missing;
     private readonly Dictionary<string, ObjectOutcome> _outcomes;
     private readonly HashSet<string> _leftOutUids;
+
+    // The selected objects that cannot come back, because they or their owners have been replaced.
+    private readonly List<StoredObject> _replaced = [];
     private readonly ILookup<string, StoredObject> _byName;
-    private readonly List<(EtcdError Id, string Cause, ObjectKey Key)> _problems = [];
+    private readonly List<(EtcdError Id, string Cause, ObjectKey? Key)> _problems = [];
     private readonly HashSet<ObjectKey> _unchecked = [];
+    private readonly HashSet<ObjectKey> _beingDeleted = [];
 
     private ObjectPlanner(SavedObjects saved, IReadOnlyDictionary<ObjectKey, StoredObject> present)
     {
@@ -36,6 +51,10 @@ internal sealed class ObjectPlanner
         foreach (StoredObject item in saved.Restorable.Where(item => present.ContainsKey(item.Key)))
         {
             _outcomes[item.Key.Text] = ObjectOutcome.OfExisting(item, present[item.Key]);
+            if (_outcomes[item.Key.Text] == ObjectOutcome.Replaced)
+            {
+                _replaced.Add(item);
+            }
         }
     }
 
@@ -61,13 +80,19 @@ internal sealed class ObjectPlanner
             || (hasServices && key.ResourceType == ObjectKey.Services);
     }
 
-    /// <param name="present">The objects in the cluster that match <see cref="Related"/>.</param>
+    /// <summary>Checks whether Kubernetes deletes a namespace or a definition only after it has deleted another object.</summary>
+    public static bool Holds(ObjectKey key, ObjectKey deleted)
+        => (deleted.ResourceType == ObjectKey.Namespaces && key.Namespace == deleted.Name)
+            || (deleted.ResourceType == ObjectKey.Definitions && key.ResourceType == deleted.Name);
+
+    /// <param name="present">The objects in the cluster that match <see cref="Related"/>, or that <see cref="Holds"/> one of them.</param>
     public static ObjectPlan Plan(SavedObjects saved, IReadOnlyDictionary<ObjectKey, StoredObject> present)
-        => new ObjectPlanner(saved, present).Decide();
+        => new ObjectPlanner(saved, present).Decide() with { Selected = saved.Restorable };
 
     private ObjectPlan Decide()
     {
         LeaveOutDependents();
+        ExplainReleasedVolumes();
         PlannedObject[] planned = [.. _missing.Values.Select(WithNeeds)];
         CheckAddresses();
         List<PlannedObject> sorted = ObjectOrder.Sort(planned);
@@ -88,16 +113,61 @@ internal sealed class ObjectPlanner
     // For example, the claim of an ephemeral volume is owned by its Pod, and the volume depends on that claim.
     private void LeaveOutDependents()
     {
-        while (_missing.Values.Where(DependsOnLeftOut).ToArray() is [_, ..] dependents)
+        int before;
+        do
         {
-            foreach (StoredObject item in dependents)
+            before = _missing.Count;
+            foreach (StoredObject item in _missing.Values.Where(DependsOnReplaced).ToArray())
+            {
+                ObjectOutcome leftOut = ObjectOutcome.OwnerReplaced;
+                _missing.Remove(item.Key);
+                _replaced.Add(item);
+                _outcomes[item.Key.Text] = item.Key.HoldsData ? ObjectOutcome.Conflict(leftOut.Reason) : leftOut;
+            }
+
+            foreach (StoredObject item in _missing.Values.Where(DependsOnLeftOut).ToArray())
             {
                 _missing.Remove(item.Key);
                 _leftOutUids.Add(item.Content!.Uid);
                 _outcomes[item.Key.Text] = ObjectOutcome.LeftOut("it belongs to an object that is left out");
             }
         }
+        while (_missing.Count < before);
     }
+
+    // Kubernetes has changed such a volume itself, when its claim was deleted.
+    private void ExplainReleasedVolumes()
+    {
+        foreach (StoredObject volume in _present.Values)
+        {
+            if (volume.Content?.Claim is not { } claim || _outcomes.GetValueOrDefault(volume.Key.Text) != ObjectOutcome.Changed)
+            {
+                continue;
+            }
+
+            if (IsReplaced(claim))
+            {
+                _outcomes[volume.Key.Text] = ObjectOutcome.Present("it is unused, because its claim cannot be restored");
+            }
+            else if (_missing.GetValueOrDefault(claim.Key)?.Content?.Uid == claim.Uid)
+            {
+                _outcomes[volume.Key.Text] = ObjectOutcome.Present();
+            }
+        }
+    }
+
+    private bool DependsOnReplaced(StoredObject item) => item.Content switch
+    {
+        { Claim: { } claim } when IsReplaced(claim) => true,
+        { Owners: var owners } => owners.All(owner => FindOwner(item, owner) is null) && owners.Any(owner => IsReplaced(item, owner)),
+        null => false,
+    };
+
+    private bool IsReplaced(BoundClaim claim) => _replaced.Exists(other => other.Content?.Uid == claim.Uid);
+
+    // Only for an owner that FindOwner does not find. A new Pod or Node with the same name is routine.
+    private bool IsReplaced(StoredObject item, ObjectOwner owner) => owner.Kind is not ("Pod" or "Node")
+        && (_replaced.Exists(other => other.Content?.Uid == owner.Uid) || NamedLike(item, owner).Any(other => owner.IsAt(other.Key)));
 
     private bool DependsOnLeftOut(StoredObject item) => item.Content switch
     {
@@ -112,8 +182,7 @@ internal sealed class ObjectPlanner
         List<ObjectKey> needs = [];
         if (item.Key.NamespaceKey is { } space && Require(item, space, EtcdError.ObjectNamespaceMissing, $"the namespace {space.Name}"))
         {
-            bool precedesNamespace = ObjectOrder.IsDefaultAccount(item.Key) && _missing.ContainsKey(space);
-            needs.AddRange(precedesNamespace ? [] : [space]);
+            needs.Add(space);
         }
 
         if (item.Key.DefinitionKey is { } type && Require(item, type, EtcdError.ObjectDefinitionMissing, $"the definition {type.Name}"))
@@ -126,7 +195,11 @@ internal sealed class ObjectPlanner
         {
             if (FindOwner(item, owner) is not { } found)
             {
-                _problems.Add((EtcdError.ObjectOwnerMissing, $"no {owner} with the owner's UID exists", item.Key));
+                // The garbage collector only removes the reference to a replaced owner, because the object has another owner.
+                if (!IsReplaced(item, owner))
+                {
+                    _problems.Add((EtcdError.ObjectOwnerMissing, $"no {owner} with the owner's UID exists", item.Key));
+                }
             }
             else if (Require(item, found.Key, EtcdError.ObjectOwnerMissing, $"the owner {owner}"))
             {
@@ -145,28 +218,37 @@ internal sealed class ObjectPlanner
     // Returns the object that will be under a key: the present one, or else the one that the plan creates.
     private StoredObject? Find(ObjectKey key) => _present.GetValueOrDefault(key) ?? _missing.GetValueOrDefault(key);
 
+    private IEnumerable<StoredObject> NamedLike(StoredObject item, ObjectOwner owner) =>
+        from other in _byName[owner.Name]
+        where other.Key.Namespace == item.Key.Namespace || other.Key.Namespace.Length == 0
+        where Find(other.Key) is not null
+        select other;
+
     private StoredObject? FindOwner(StoredObject item, ObjectOwner owner)
     {
-        StoredObject[] named =
-        [
-            .. from other in _byName[owner.Name]
-               where other.Key.Namespace == item.Key.Namespace || other.Key.Namespace.Length == 0
-               where Find(other.Key) is not null
-               select other,
-        ];
+        StoredObject[] named = [.. NamedLike(item, owner)];
         return Array.Find(named, other => other.Content?.Uid == owner.Uid) ?? Array.Find(named, MayBeEncryptedOwner);
 
-        // The kind's last letter is dropped because of plurals such as "policies".
-        bool MayBeEncryptedOwner(StoredObject other) => other.Content is null && owner.Kind.Length > 1
-            && other.Key.ResourceType.StartsWith(owner.Kind[..^1], StringComparison.OrdinalIgnoreCase);
+        bool MayBeEncryptedOwner(StoredObject other)
+            => other.Content is null && owner.IsAt(other.Key) && _outcomes.GetValueOrDefault(other.Key.Text) != ObjectOutcome.Replaced;
     }
 
     private bool Require(StoredObject item, ObjectKey need, EtcdError id, string name)
     {
-        StoredObject? found = Find(need);
-        if (found is null or { Content.IsBeingDeleted: true })
+        if (Find(need) is not { } found)
         {
-            _problems.Add((id, $"{name} {(found is null ? "does not exist" : "is being deleted")}", item.Key));
+            _problems.Add((id, $"{name} does not exist", item.Key));
+            return false;
+        }
+
+        if (found.Content is { IsBeingDeleted: true })
+        {
+            if (_beingDeleted.Add(need))
+            {
+                IEnumerable<StoredObject> contents = _present.Values.Where(other => Holds(other.Key, need));
+                _problems.Add((id, $"{name} is being deleted{ObjectText.HeldBy(found, contents)}", null));
+            }
+
             return false;
         }
 
@@ -197,7 +279,8 @@ internal sealed class ObjectPlanner
             null => "does not exist",
             { Content: null } => "is encrypted, so its UID is unknown",
             { Content.IsBeingDeleted: true } => "is being deleted",
-            { Content.Uid: var uid } => uid == claim.Uid ? null : "has another UID",
+            { Content.Uid: var uid } when uid != claim.Uid => "has another UID",
+            { } found => !content.IsRetained && HasUnknownOwner(found, []) ? "has an encrypted owner, and may be deleted again" : null,
         };
         if (problem is not null && !content.IsRetained)
         {
@@ -206,6 +289,10 @@ internal sealed class ObjectPlanner
 
         return problem is null ? claim.Key : null;
     }
+
+    private bool HasUnknownOwner(StoredObject item, HashSet<ObjectKey> seen) => item.Content is not { } content
+        || (_missing.ContainsKey(item.Key) && seen.Add(item.Key)
+            && content.Owners.Any(owner => FindOwner(item, owner) is { } found && HasUnknownOwner(found, seen)));
 
     private void CheckAddresses()
     {

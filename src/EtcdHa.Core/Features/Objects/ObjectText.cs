@@ -7,6 +7,7 @@ internal static class ObjectText
 {
     private const int MaxNames = 8;
     private const int MaxProblems = 20;
+    private const string Runbook = "about_EtcdHa_DeletedObjects";
 
     /// <summary>Joins names, and counts those that do not fit.</summary>
     public static string List(IEnumerable<object> names)
@@ -15,41 +16,114 @@ internal static class ObjectText
         return string.Join(", ", all.Take(MaxNames)) + (all.Length > MaxNames ? $" and {all.Length - MaxNames} more" : "");
     }
 
-    /// <summary>Returns an indented line for each cause, with the objects that it affects.</summary>
-    public static string Problems(IEnumerable<(string Cause, ObjectKey Key)> problems)
+    /// <summary>Joins keys. Claims, volumes and Secrets come first, so that they are not among those that are only counted.</summary>
+    public static string List(IEnumerable<ObjectKey> keys) => List(keys.OrderByDescending(key => key.HoldsData).Cast<object>());
+
+    /// <summary>Returns an indented line for each cause, with the objects that it affects, if it has any.</summary>
+    public static string Problems(IEnumerable<(string Cause, ObjectKey? Key)> problems)
     {
         string[] lines =
-            [.. problems.GroupBy(problem => problem.Cause, problem => problem.Key, (cause, keys) => $"  {List(keys)}: {cause}")];
+        [
+            .. from problem in problems
+               orderby problem.Key?.HoldsData descending
+               group problem.Key by problem.Cause into same
+               let names = List(same.OfType<ObjectKey>())
+               select names.Length == 0 ? $"  {same.Key}" : $"  {names}: {same.Key}",
+        ];
         IEnumerable<string> shown = lines.Take(MaxProblems);
         return string.Join('\n', lines.Length > MaxProblems ? shown.Append($"  and {lines.Length - MaxProblems} more") : shown);
     }
 
     /// <summary>Returns a text such as <c>deployments 1, secrets 2</c>.</summary>
     public static string CountByType(IEnumerable<ObjectKey> keys)
+        => string.Join(", ", keys.GroupBy(key => key.ResourceType).Select(type => $"{type.Key} {type.Count()}"));
+
+    /// <summary>Returns the end of a sentence about what a deletion waits for; empty if nothing is known.</summary>
+    public static string HeldBy(StoredObject deleted, IEnumerable<StoredObject> contents)
     {
-        IGrouping<string, ObjectKey>[] types = [.. keys.GroupBy(key => key.ResourceType)];
-        int others = types.Skip(MaxNames).Sum(type => type.Count());
-        string shown = string.Join(", ", types.Take(MaxNames).Select(type => $"{type.Key} {type.Count()}"));
-        return others == 0 ? shown : $"{shown}, others {others}";
+        string[] holders =
+        [
+            .. from item in contents.DefaultIfEmpty(deleted)
+               let finalizers = string.Join(", ", item.Content?.Finalizers ?? [])
+               where item != deleted || finalizers.Length > 0
+               orderby finalizers.Length == 0
+               select finalizers.Length == 0 ? $"{item}" : $"{item} (finalizer {finalizers})",
+        ];
+        return holders.Length == 0 ? "" : $", and waits for {List(holders)}";
+    }
+
+    /// <summary>Returns how the application differs from the snapshot even after the restore, with the worst difference first.</summary>
+    public static IEnumerable<string> Gaps(ObjectPlan plan, UnselectedObjects unselected)
+    {
+        ObjectKey[] conflicts =
+        [
+            .. KeysWith(plan, outcome => outcome.State == EtcdObjectState.Conflict).Where(key => key.HoldsData),
+            .. unselected.WithData.Keys.Where(key => plan.Present.GetValueOrDefault(key)?.Is(unselected.WithData[key]) == false),
+        ];
+        if (conflicts.Length > 0)
+        {
+            yield return "The application does not get its old data or passwords back, because these objects or their owners have been "
+                + $"replaced: {List(conflicts.Select(key => WithVolume(plan, key)))}. "
+                + $"See \"If the objects were created again\" in {Runbook}.";
+        }
+
+        if (unselected.Dependents.Count > 0)
+        {
+            yield return $"These objects belong to the selected ones, but are not selected and stay deleted: {All(unselected.Dependents)}.";
+        }
+
+        if (unselected.Neighbors.Count > 0)
+        {
+            yield return $"The application may need these objects, which are not selected and stay deleted: {All(unselected.Neighbors)}.";
+        }
+
+        if (unselected.Dependents.Count + unselected.Neighbors.Count > 0)
+        {
+            yield return "To select more objects, run Compare-EtcdSnapshot with -ResourceType and -Name, and without -Namespace.";
+        }
+
+        if (KeysWith(plan, outcome => outcome == ObjectOutcome.Changed) is [_, ..] changed)
+        {
+            yield return $"These objects have changed since the snapshot, and are kept as they are: {List(changed)}. "
+                + $"To get an old version back, see \"Undo a change\" in {Runbook}.";
+        }
+
+        if (KeysWith(plan, outcome => outcome == ObjectOutcome.RestoredEarlier) is [_, ..] earlier)
+        {
+            yield return $"An earlier run has restored these objects, and any later change is kept: {List(earlier)}.";
+        }
+
+        static string All(IReadOnlyList<ObjectKey> keys) => keys.Count > MaxNames ? $"{List(keys)} ({CountByType(keys)})" : List(keys);
     }
 
     public static IEnumerable<string> Notes(ObjectPlan plan)
     {
         StoredObject[] objects = [.. plan.Creations.Select(item => item.Saved)];
-        if (KeysWith(plan, EtcdObjectState.LeftOut) is [_, ..] leftOut)
+        if (objects.Length > 0)
         {
-            yield return $"Left out: {Plural.Of(leftOut.Length, "object")} that Kubernetes creates again or does not need "
-                + $"({CountByType(leftOut)}).";
+            yield return $"Objects: {CountByType(objects.Select(item => item.Key))}.";
         }
 
-        if (KeysWith(plan, EtcdObjectState.AlreadyPresent) is [_, ..] present)
+        if (KeysWith(plan, outcome => outcome == ObjectOutcome.Replaced) is [_, ..] replaced)
         {
-            yield return $"Already present: {CountByType(present)}. Their present content is kept.";
+            yield return $"Not restored, because other objects have their names: {CountByType(replaced)}.";
         }
 
-        if (KeysWith(plan, EtcdObjectState.Conflict) is [_, ..] conflicts)
+        ObjectKey[] orphans = KeysWith(plan, outcome => outcome == ObjectOutcome.OwnerReplaced);
+        if (orphans.Length > 0)
         {
-            yield return $"Not restored, because other objects have their names: {List(conflicts)}.";
+            yield return $"Left out, because their owners have been replaced: {CountByType(orphans)}.";
+        }
+
+        ObjectKey[] kept = KeysWith(plan, outcome => outcome.Exists || outcome == ObjectOutcome.Created);
+        if (KeysWith(plan, outcome => outcome.State == EtcdObjectState.LeftOut).Except([.. orphans, .. kept]).ToArray() is [_, ..] leftOut)
+        {
+            yield return $"Left out, because Kubernetes creates them again or does not need them: {CountByType(leftOut)}.";
+        }
+
+        if (kept.Length > 0)
+        {
+            yield return $"Already in the cluster, and kept: {CountByType(kept)}.";
         }
 
         if (objects.Where(GrantsAccess).ToArray() is [_, ..] access)
@@ -81,12 +155,6 @@ internal static class ObjectText
         yield return "Stop the operators and GitOps controllers of these objects first. They may replace or delete what comes back.";
 
         Dictionary<ObjectKey, StoredObject> created = plan.Creations.ToDictionary(item => item.Key, item => item.Saved);
-        if (ExposedToControllers(plan).ToArray() is [_, ..] exposed)
-        {
-            yield return "Stop kube-controller-manager during the restore; about_EtcdHa_DeletedObjects says how. Otherwise, it may delete "
-                + $"these objects again or replace them with empty ones: {List(exposed)}.";
-        }
-
         if (created.Values.Where(item => item.Content is { Claim: not null, IsRetained: false }).ToArray() is [_, ..] deleted)
         {
             yield return $"The storage of these volumes was probably deleted, because their policy is not Retain: {List(deleted)}.";
@@ -110,21 +178,18 @@ internal static class ObjectText
         }
     }
 
-    // The garbage collector caches that an owner was deleted (absentOwnerCache), and checks an object against that cache if it sees one
-    // of the object's own dependents first. The owners of an encrypted object are unknown, so it may be written in the wrong order.
-    private static IEnumerable<ObjectKey> ExposedToControllers(ObjectPlan plan)
+    private static string WithVolume(ObjectPlan plan, ObjectKey key)
     {
-        HashSet<ObjectKey> created = [.. plan.Creations.Select(item => item.Key)];
-        HashSet<ObjectKey> owners = [.. plan.Creations.SelectMany(item => item.Owners)];
-        return plan.Creations.Where(IsExposed).Select(item => item.Key);
+        if (plan.Selected.FirstOrDefault(item => item.Key == key)?.Content?.Volume is not { } volume)
+        {
+            return $"{key}";
+        }
 
-        bool IsExposed(PlannedObject item) => item.Saved.Content is null
-            ? item.Key.ResourceType is ObjectKey.Claims or "replicasets" or "controllerrevisions"
-            : item.Owners.Any(created.Contains) && (owners.Contains(item.Key) || item.Key.ResourceType == ObjectKey.Claims);
+        return $"{key} (its old volume {volume.Name} {(plan.Present.ContainsKey(volume) ? "still exists" : "was deleted")})";
     }
 
-    private static ObjectKey[] KeysWith(ObjectPlan plan, EtcdObjectState state)
-        => [.. plan.Outcomes.Where(item => item.Value.State == state).Select(item => ObjectKey.Parse(item.Key)).OfType<ObjectKey>()];
+    private static ObjectKey[] KeysWith(ObjectPlan plan, Func<ObjectOutcome, bool> matches)
+        => [.. plan.Outcomes.Where(item => matches(item.Value)).Select(item => ObjectKey.Parse(item.Key)).OfType<ObjectKey>()];
 
     private static bool GrantsAccess(StoredObject item) => item.Content is { IsToken: true }
         || item.Key.ResourceType is "serviceaccounts" or "roles" or "clusterroles" or "rolebindings" or "clusterrolebindings";
@@ -138,7 +203,7 @@ internal static class ObjectText
         [
             .. encrypted.Select(key => key.ResourceType).Distinct().Select(type => type switch
             {
-                "secrets" => "whether a Secret is an API token",
+                ObjectKey.Secrets => "whether a Secret is an API token",
                 ObjectKey.Services => "whether the node ports and cluster IPs are free",
                 ObjectKey.Claims => "whether the volumes of the claims exist",
                 _ => null,

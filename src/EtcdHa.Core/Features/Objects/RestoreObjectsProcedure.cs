@@ -2,117 +2,157 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Objects;
 
 /// <summary>Creates deleted Kubernetes objects again from a snapshot. Reports an <see cref="EtcdObjectRestore"/> for each.</summary>
 /// <param name="source">The snapshot, and the operator's options for its checks.</param>
-/// <param name="selected">Objects with different keys, from that snapshot.</param>
-internal sealed class RestoreObjectsProcedure(ClusterContext context, RestoreRequest source, IReadOnlyList<EtcdObjectDifference> selected)
-    : Procedure<ObjectPlan>(context)
+/// <param name="selected">Objects with different keys, from that snapshot; null for those of the interrupted restore.</param>
+/// <param name="lostHosts">The control plane hosts that the operator has declared lost.</param>
+internal sealed class RestoreObjectsProcedure(
+    ClusterContext context, RestoreRequest source, IReadOnlyList<SelectedObject>? selected, IReadOnlyList<string> lostHosts)
+    : Procedure<ObjectRestoreState>(context)
 {
+    private readonly ControlPlaneHosts _connections = new(context);
     private readonly ApiServerClient _apiServers = new(context);
-    private SavedObjects? _saved;
+    private IReadOnlyList<SelectedObject>? _selection = selected;
+    private (SavedObjects Saved, UnselectedObjects Unselected)? _snapshot;
 
     public override bool WritesStagingFolder => false;
 
     private ClusterObjects Cluster => new(Context, Context.Facts.View.Endpoint!);
 
-    protected override ProcedurePlan Plan(ObjectPlan state)
+    protected override ProcedurePlan Plan(ObjectRestoreState state)
     {
-        var writer = new ObjectWriter(Context, Cluster, _apiServers, state);
-        Phase[] phases =
+        var restore = new ObjectRestore(Context, Cluster, _apiServers, state);
+        var search = new ControllerSearch(Context, Cluster, _apiServers);
+        string[] hosts = [.. restore.Controllers.Sessions.Select(session => session.HostName)];
+        return new($"Restore {Plural.Of(state.Plan.Creations.Count, "object")} from {source.SnapshotPath} to {Topology}",
         [
-            Create(ObjectStage.Namespaces, "create-namespaces", "Create the namespaces and the custom resource definitions"),
+            new Phase("stop-controllers", "Stop kube-controller-manager, and verify that none runs")
+            {
+                Preconditions = [token => search.RequireStoppableAsync(state.Hosts, lostHosts, token)],
+                Pending =
+                [
+                    .. Change.OnHosts(hosts, $"move its manifest to {StoppedControlPlane.ForObjectRestore.Folder}"),
+                    .. Change.OnCluster("create an empty ValidatingWebhookConfiguration for the garbage collector to delete"),
+                ],
+                Apply = _ => restore.StopAsync(source.SnapshotPath!),
+                Verify = restore.BeginWritesAsync,
+            }.When(state.Writes),
+            Create(ObjectStage.Namespaces, "create-namespaces", "Create the custom resource definitions and the namespaces"),
             Create(ObjectStage.Configuration, "create-configuration", "Create the accounts, Secrets, ConfigMaps and policies"),
             Create(ObjectStage.Storage, "create-storage", "Create the claims, and then the volumes"),
             Create(ObjectStage.Services, "create-services", "Create the Services"),
             Create(ObjectStage.Workloads, "create-workloads", "Create the workloads and the custom resources"),
-            new Phase("create-again", "Check the encrypted objects, whose owners are unknown")
-            {
-                Pending = Change.OnCluster("if Kubernetes has deleted one of them again, create it once more"),
-                Apply = writer.CreateEncryptedAgainAsync,
-            }.When(state.Creations.Any(item => item.Saved.Content is null)),
-            Create(ObjectStage.VolumesOfOwnedClaims, "create-volumes", "Verify the owned claims, and create their volumes"),
             Create(ObjectStage.Webhooks, "create-webhooks", "Create the webhooks and the APIServices"),
-            new("verify-objects", "Verify that Kubernetes has kept the objects")
+            new Phase("start-controllers", "Start kube-controller-manager")
             {
-                Verify = async token =>
-                {
-                    await writer.VerifyAsync(token);
-                    await ReportAsync(token);
-                },
+                Pending = Change.OnHosts(hosts, "move its manifest back"),
+                Apply = restore.StartAsync,
+            }.When(state.Finishes),
+            new Phase("verify-objects", "Wait for the garbage collector, and verify that it has kept the objects")
+            {
+                Verify = restore.VerifyAsync,
+            }.When(state.Writes || state.Finishes),
+            new("rewrite-objects", "Store the objects with the current encryption key and storage version")
+            {
+                Pending = [.. state.Rewrites.Select(item => ChangeOf(item, "rewrite", $" ({StorageFormats.Describe(item)})"))],
+                Apply = restore.RewriteAsync,
+            },
+            new("finish", "Report the result for each object")
+            {
+                Pending = state.Finishes ? Change.OnCluster("delete the hosts' records of the restore") : [],
+                Apply = _ => restore.Controllers.EndAsync(),
+                Verify = restore.ReportAsync,
                 IsAlwaysVerified = true,
             },
-        ];
-        string objects = $"Objects: {ObjectText.CountByType(state.Creations.Select(item => item.Key))}.";
-        return new(
-            $"Restore {Plural.Of(state.Creations.Count, "object")} from {source.SnapshotPath} to {Topology}",
-            [.. phases.Select(phase => phase with { OnFailure = ReportAsync })])
+        ])
         {
-            Notes = [objects, .. ObjectText.Notes(state)],
+            Notes = [.. state.Gaps, .. ObjectText.Notes(state.Plan)],
             DataLoss = "none. No object is overwritten or deleted.",
+            Downtime = state.Writes ? "Kubernetes creates no Pods for about a minute. The API servers and the Pods keep running." : null,
+            OnAbort = restore.AbortAsync,
+            Lock = async token =>
+            {
+                await QuorumGuard.LockAsync(Topology.Members, token);
+                await restore.Controllers.LockAsync(token);
+            },
         };
 
         Phase Create(ObjectStage stage, string id, string description)
         {
-            PlannedObject[] items = [.. state.Creations.Where(item => item.Stage == stage)];
+            PlannedObject[] items = [.. state.Plan.Creations.Where(item => item.Stage == stage)];
             return new(id, description)
             {
-                Pending = [.. items.Select(item => new EtcdPhaseChange(item.Key.FullName, $"create {item.Key.ResourceType}"))],
-                Apply = token => stage == ObjectStage.VolumesOfOwnedClaims
-                    ? writer.CreateVolumesAsync(items, token)
-                    : writer.CreateAsync(items, token),
+                Pending = [.. items.Select(item => ChangeOf(item.Saved, "create"))],
+                Apply = token => restore.Writer.CreateAsync(items, token),
             };
         }
 
-        Task ReportAsync(CancellationToken cancellationToken)
-        {
-            foreach (EtcdObjectDifference item in selected)
-            {
-                Context.Events.Detail(ResultOf(item, writer.OutcomeOf(item.Key)));
-            }
-
-            return Task.CompletedTask;
-        }
+        static EtcdPhaseChange ChangeOf(StoredObject item, string verb, string detail = "")
+            => new(item.Key.FullName, $"{verb} {item.Key.ResourceType}{detail}");
     }
 
-    protected override async Task<ObjectPlan> ObserveAsync(CancellationToken cancellationToken)
+    protected override async Task<ObjectRestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
-        _saved ??= await Task.Run(() => ReadSnapshot(cancellationToken), cancellationToken);
-        ObjectPlan plan = ObjectPlanner.Plan(_saved, await Cluster.FindAsync(ObjectPlanner.Related(_saved), cancellationToken));
+        ControllerHosts hosts = await ControllerHosts.InspectAsync(Context, _connections, cancellationToken);
+        await _apiServers.OpenAsync(hosts, cancellationToken);
+        _selection ??= hosts.Record?.Objects ?? throw new EtcdClusterException(EtcdError.ObjectRestoreNotFound, Topology);
+        IReadOnlySet<ObjectKey> existing = await Cluster.ListAsync(cancellationToken);
+        _snapshot ??= await Task.Run(() => ReadSnapshot(_selection, existing, cancellationToken), cancellationToken);
+        (SavedObjects saved, UnselectedObjects unselected) = _snapshot.Value;
+
+        IEnumerable<ObjectKey> related = existing.Where(ObjectPlanner.Related(saved)).Union(unselected.WithData.Keys);
+        ObjectPlan plan = ObjectPlanner.Plan(saved, await ReadWithHoldersAsync(related, existing, cancellationToken));
         foreach (EtcdHaException refusal in plan.Refusals)
         {
             Context.Events.Failed(refusal);
         }
 
-        if (plan is { Creations.Count: > 0, Refusals.Count: 0 })
+        StoredObject[] values = [.. ObjectRewriter.WithSavedValue(plan)];
+        var formats = new StorageFormats(plan, await ApiServerClient.RequireKeysAsync(hosts, values, cancellationToken));
+        ObjectRestoreState state =
+            new(_selection, plan, hosts, formats, [.. values.Where(formats.MayBeOutdated)], [.. ObjectText.Gaps(plan, unselected)], []);
+        IEnumerable<string> others = state.PlannedEarlier.Select(item => item.Key).Except(_selection.Select(item => item.Key));
+        state = state with { LeftByOther = [.. others.Select(key => ObjectKey.Parse(key)).OfType<ObjectKey>().Except(existing)] };
+        if (state.Writes && plan.Refusals.Count == 0)
         {
-            EncryptionKey[] keys = [.. plan.Creations.Select(item => item.Saved.Encryption).OfType<EncryptionKey>().Distinct()];
-            await _apiServers.OpenAsync(keys, cancellationToken);
-            foreach (string warning in ObjectText.Warnings(plan))
-            {
-                Context.Events.Warning(warning);
-            }
+            Warn(state);
         }
 
-        return plan;
+        return state;
     }
 
-    protected override ValueTask CloseAsync() => _apiServers.DisposeAsync();
+    protected override ValueTask CloseAsync() => _connections.DisposeAsync();
 
-    private static EtcdObjectRestore ResultOf(EtcdObjectDifference item, ObjectOutcome outcome) => new()
+    private async Task<Dictionary<ObjectKey, StoredObject>> ReadWithHoldersAsync(
+        IEnumerable<ObjectKey> keys, IReadOnlySet<ObjectKey> existing, CancellationToken cancellationToken)
     {
-        State = outcome.State,
-        ResourceType = item.ResourceType,
-        Namespace = item.Namespace,
-        Name = item.Name,
-        Key = item.Key,
-        Reason = outcome.Reason,
-    };
+        Dictionary<ObjectKey, StoredObject> present = await Cluster.ReadAsync(keys, cancellationToken);
+        ObjectKey[] beingDeleted = [.. present.Values.Where(item => item.Content is { IsBeingDeleted: true }).Select(item => item.Key)];
+        IEnumerable<ObjectKey> holders = existing.Where(key => beingDeleted.Any(deleted => ObjectPlanner.Holds(key, deleted)));
+        return present.Concat(await Cluster.ReadAsync(holders.Except(present.Keys), cancellationToken)).ToDictionary();
+    }
 
-    private SavedObjects ReadSnapshot(CancellationToken cancellationToken)
+    private void Warn(ObjectRestoreState state)
+    {
+        foreach (string warning in ObjectText.Warnings(state.Plan))
+        {
+            Context.Events.Warning(warning);
+        }
+
+        if (!state.Finishes)
+        {
+            Context.Events.Warning($"kube-controller-manager stays stopped for another, unfinished restore: {state.Hosts.Record}.");
+        }
+    }
+
+    private (SavedObjects, UnselectedObjects) ReadSnapshot(
+        IReadOnlyList<SelectedObject> selection, IReadOnlySet<ObjectKey> existing, CancellationToken cancellationToken)
     {
         Context.Events.Progress(null, "Reading the snapshot");
         using var file = OpenSnapshot.Of(source.SnapshotPath!, cancellationToken);
@@ -126,7 +166,11 @@ internal sealed class RestoreObjectsProcedure(ClusterContext context, RestoreReq
 
         try
         {
-            return SavedObjects.Read(KeyHistory.Of(file.Content, snapshot.Content!, cancellationToken), selected);
+            var history = KeyHistory.Of(file.Content, snapshot.Content!, cancellationToken);
+            var saved = SavedObjects.Read(history, source.SnapshotPath!, selection);
+            var unselected = new UnselectedObjects(saved, existing);
+            history.ReadObjects(unselected.MayNeed, unselected.Add);
+            return (saved, unselected);
         }
         catch (SnapshotDamageException e)
         {

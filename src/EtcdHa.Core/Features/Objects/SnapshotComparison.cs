@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -7,15 +8,15 @@ using EtcdHa.Core.Features.Backup;
 namespace EtcdHa.Core.Features.Objects;
 
 /// <summary>
-/// Lists the Kubernetes objects that differ between a snapshot and the running cluster. It keeps only keys in memory. The rest of this
+/// Lists the Kubernetes objects that differ between snapshots and the running cluster. It keeps no values in memory. The rest of this
 /// folder creates deleted objects again, starting with <see cref="RestoreObjectsProcedure"/>.
 /// </summary>
 internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter filter)
 {
-    private readonly Dictionary<ObjectKey, (long? Saved, long? Present)> _revisions = [];
-    private readonly Dictionary<ObjectKey, long> _sizes = [];
-    private readonly List<ObjectKey> _unreadableVolumes = [];
-    private bool _hasMatch;
+    private readonly HashSet<ObjectPattern> _matched = [];
+    private readonly HashSet<ObjectKey> _unreadableVolumes = [];
+    private readonly List<string> _paths = [];
+    private bool _hasLostObject;
 
     /// <returns>The differences, sorted by resource type, namespace and name.</returns>
     /// <exception cref="EtcdStagingException"><c>SnapshotInvalid</c>. See also <see cref="OpenSnapshot.Of"/>.</exception>
@@ -32,11 +33,13 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
 
         context.Events.Progress(null, "Comparing the keys");
         var cluster = new ClusterObjects(context, await EndpointAsync(cancellationToken));
+        Dictionary<ObjectKey, EtcdObjectDifference> rows = [];
+        Dictionary<ObjectKey, (ObjectIdentity Identity, bool IsLasting)> saved = [];
         try
         {
             KeyHistory history = KeyHistory.Of(file.Content, snapshot, cancellationToken);
-            await KeyComparison.CompareAsync(ReadSavedAsync, cluster.ReadKeysAsync, Add, cancellationToken);
-            history.ReadObjects(IsDifferent, AddSaved);
+            await KeyComparison.CompareAsync(ReadSavedAsync, cluster.ReadKeysAsync, AddKey, cancellationToken);
+            history.ReadObjects(filter.Matches, AddSaved);
 
             Task ReadSavedAsync(KeyVisitor visit, CancellationToken token) => Task.Run(() => history.ReadCurrent(visit), token);
         }
@@ -45,16 +48,78 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
             throw new EtcdStagingException(e, EtcdError.SnapshotInvalid, path, e.Message);
         }
 
-        ObjectKey[] newVolumes = [.. _revisions.Keys.Where(key => filter.NeedsClaim(key) && !_sizes.ContainsKey(key))];
-        Dictionary<ObjectKey, StoredObject> volumes = await cluster.ReadAsync(newVolumes, cancellationToken);
-        foreach (ObjectKey key in newVolumes)
+        ObjectKey[] existing = [.. rows.Keys.Where(key => rows[key].Change != EtcdObjectChange.Deleted)];
+        foreach (ObjectKey[] batch in existing.Chunk(ClusterObjects.BatchSize))
         {
-            RemoveIfOfOtherNamespace(key, volumes.GetValueOrDefault(key));
+            Dictionary<ObjectKey, StoredObject> present =
+                await cluster.ReadAsync(batch.Where(key => saved.ContainsKey(key) || filter.NeedsClaim(key)), cancellationToken);
+            foreach (ObjectKey key in batch)
+            {
+                AddPresent(key, present.GetValueOrDefault(key));
+            }
         }
 
-        Warn(path);
-        return _revisions.Keys.OrderBy(key => key.ResourceType, StringComparer.Ordinal).ThenBy(key => key.Text, StringComparer.Ordinal)
-            .Select(key => Describe(key, path));
+        _paths.Add(path);
+        _hasLostObject |= saved.Any(item => item.Value.IsLasting && rows[item.Key].Change != EtcdObjectChange.Changed);
+        return rows.Values.OrderBy(row => row.ResourceType, StringComparer.Ordinal).ThenBy(row => row.Key, StringComparer.Ordinal);
+
+        void AddKey(ReadOnlySpan<byte> key, long? before, long? after)
+        {
+            if (ObjectKey.Parse(key) is { } parsed && filter.Matches(parsed))
+            {
+                rows[parsed] = Describe(parsed, before, after, path);
+            }
+        }
+
+        void AddSaved(StoredObject item)
+        {
+            ApplyFilter(rows, item.Key, item);
+            if (rows.TryGetValue(item.Key, out EtcdObjectDifference? row))
+            {
+                rows[item.Key] = row with { Size = item.Entry.Value.Length };
+                saved[item.Key] = (item.Identity, SavedObjects.IsLasting(item));
+            }
+        }
+
+        void AddPresent(ObjectKey key, StoredObject? item)
+        {
+            if (!saved.TryGetValue(key, out var old))
+            {
+                ApplyFilter(rows, key, item);
+            }
+            else if (item?.Is(old.Identity) == false)
+            {
+                rows[key] = rows[key] with { Change = EtcdObjectChange.Replaced };
+            }
+        }
+    }
+
+    /// <summary>Returns the warnings for all snapshots that have been compared.</summary>
+    public IEnumerable<string> Warnings()
+    {
+        if (_unreadableVolumes.Count > 0)
+        {
+            yield return "These volumes differ too, but are not listed, because they are encrypted and their namespaces are unknown: "
+                + $"{ObjectText.List(_unreadableVolumes.Select(key => key.Name))}.";
+        }
+
+        // Without this warning, a misspelled name would look like an object that has not changed.
+        ObjectPattern[] unmatched = [.. filter.Patterns.Except(_matched)];
+        if (unmatched.Length > 0)
+        {
+            yield return $"No object is selected by {ObjectPattern.Arguments(unmatched)}. To list the namespaces and resource types of a "
+                + "snapshot, run Test-EtcdSnapshot with -Usage.";
+        }
+
+        if (_paths is [var path] && (!_hasLostObject || unmatched.Except(filter.ResourceTypes).Any()))
+        {
+            string topology = context.Topology.Path is { } file ? CommandText.Quote(file) : "$topology";
+            string compare = $"Compare-EtcdSnapshot -Topology {topology} {ObjectPattern.Arguments(filter.Patterns)}".TrimEnd();
+            yield return (_hasLostObject ? "" : "The snapshot has no deleted object that matches and needs a restore. ")
+                + "If the snapshot is from after the deletion, list the backups that have the objects, and choose one:\n"
+                + $"Get-EtcdBackup {CommandText.Quote(Path.GetDirectoryName(path)!)} | {compare} | "
+                + "Where-Object Change -in Deleted, Replaced";
+        }
     }
 
     private async Task<EtcdMember> EndpointAsync(CancellationToken cancellationToken)
@@ -64,61 +129,23 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
             ?? throw new EtcdClusterException(EtcdError.MemberListUnavailable, context.Topology, string.Join("; ", view.Quorum.Problems));
     }
 
-    private void Add(ReadOnlySpan<byte> key, long? saved, long? present)
+    // Records which patterns select an object, and removes the row of a volume whose claim is in another namespace.
+    private void ApplyFilter(Dictionary<ObjectKey, EtcdObjectDifference> rows, ObjectKey key, StoredObject? item)
     {
-        if (ObjectKey.Parse(key) is { } parsed && filter.Matches(parsed))
+        ObjectKey? claim = filter.NeedsClaim(key) ? item?.Content?.Claim?.Key : null;
+        if (!filter.NeedsClaim(key) || (claim is not null && filter.OfNamespace(claim).Any()))
         {
-            _revisions[parsed] = (saved, present);
+            _matched.UnionWith(filter.PatternsOf(key, claim));
         }
-    }
-
-    private bool IsDifferent(ObjectKey key)
-    {
-        _hasMatch = _hasMatch || (filter.Matches(key) && !filter.NeedsClaim(key));
-        return _revisions.ContainsKey(key);
-    }
-
-    private void AddSaved(StoredObject saved)
-    {
-        _sizes[saved.Key] = saved.Entry.Value.Length;
-        if (filter.NeedsClaim(saved.Key))
-        {
-            RemoveIfOfOtherNamespace(saved.Key, saved);
-        }
-    }
-
-    private void RemoveIfOfOtherNamespace(ObjectKey key, StoredObject? volume)
-    {
-        if (volume is { Content: null })
+        else if (rows.Remove(key) && item is { Content: null })
         {
             _unreadableVolumes.Add(key);
         }
-
-        if (volume?.Content?.Claim is not { } claim || !filter.Namespace!(claim.Key.Namespace))
-        {
-            _revisions.Remove(key);
-        }
     }
 
-    private void Warn(string path)
+    private EtcdObjectDifference Describe(ObjectKey key, long? saved, long? present, string path) => new()
     {
-        if (_unreadableVolumes.Count > 0)
-        {
-            context.Events.Warning("These volumes differ too, but are not listed, because they are encrypted and their namespaces are "
-                + $"unknown: {ObjectText.List(_unreadableVolumes.Select(key => key.Name))}.");
-        }
-
-        // Without this warning, a misspelled name would look like a namespace in which nothing has changed.
-        if (!_hasMatch && _revisions.Count == 0)
-        {
-            context.Events.Warning($"{path} has no Kubernetes object that matches. To list its namespaces and resource types, run "
-                + "Test-EtcdSnapshot with -Usage.");
-        }
-    }
-
-    private EtcdObjectDifference Describe(ObjectKey key, string path) => new()
-    {
-        Change = _revisions[key] switch
+        Change = (saved, present) switch
         {
             (null, _) => EtcdObjectChange.Created,
             (_, null) => EtcdObjectChange.Deleted,
@@ -128,9 +155,8 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
         Namespace = key.Namespace,
         Name = key.Name,
         Key = key.Text,
-        SnapshotRevision = _revisions[key].Saved,
-        ClusterRevision = _revisions[key].Present,
-        Size = _sizes.TryGetValue(key, out long size) ? size : null,
+        SnapshotRevision = saved,
+        ClusterRevision = present,
         SnapshotPath = path,
         Topology = context.Topology,
         StagingPath = context.StagingPath,

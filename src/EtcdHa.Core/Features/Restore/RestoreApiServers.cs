@@ -35,6 +35,9 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     /// <summary>Whether the operator has moved the cluster, so that an API server with only old endpoints belongs to it too.</summary>
     public bool FollowsAddresses { get; init; }
 
+    /// <summary>The other components on the hosts of these API servers.</summary>
+    public ExternalControllers Controllers { get; } = new(context);
+
     /// <inheritdoc cref="ApiServerRollout.OutageNotice"/>
     public string OutageNotice => new ApiServerRollout(_servers, context.Settings.HealthTimeout, context.Clock).OutageNotice;
 
@@ -51,9 +54,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
             : HasFailed ? "No API server has been restarted successfully. "
             : "No API server was restarted. Restart all API servers now. ")
-        + "The other Kubernetes components also cache data from before the restore. On each control plane host, run "
-        + "'sudo kill $(pidof kube-controller-manager kube-scheduler)'; the kubelet starts them again. Then run "
-        + "'sudo systemctl restart kubelet' on every node, and restart operators and other controllers with 'kubectl rollout restart'.";
+        + Controllers.Advice;
 
     /// <summary>Whether an API server could not be inspected or restarted.</summary>
     public bool HasFailed => _failures.Count > 0;
@@ -109,9 +110,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
                 continue;
             }
 
-            EncryptionConfiguration? configured = manifest.EncryptionConfigPath is { } path
-                ? await server.Session.QueryAsync(EncryptionConfiguration.Query(path), cancellationToken)
-                : EncryptionConfiguration.None;
+            EncryptionConfiguration? configured = await server.ReadEncryptionAsync([], cancellationToken);
             if (configured is null)
             {
                 context.Events.Warning($"The snapshot needs the encryption keys {string.Join(", ", keys)}. They were not checked on "
@@ -245,6 +244,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         if (host.ApiServer.Exists)
         {
             _servers.Add(server);
+            await Controllers.InspectAsync(host.Session, cancellationToken);
             host.ApiServer.RequireRestartable();
         }
     }

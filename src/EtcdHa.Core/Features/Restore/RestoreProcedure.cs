@@ -134,6 +134,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     Topology = restored;
                 },
             },
+            ApiServers.Controllers.Stop,
             .. Restore.Installer(state, () => restored).Phases,
             new("disarm-alarms", "Disarm the alarms that were saved in the snapshot")
             {
@@ -151,6 +152,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Apply = ApiServers.RestartAsync,
                 Verify = _ => ReportApiServers(),
             }.When(ApiServers.Changes.Count > 0 || ApiServers.HasFailed),
+            ApiServers.Controllers.Start,
             new("clean-up", "Delete the working files of the restore")
             {
                 Pending = Change.On(state.Members, $"delete {folder}"),
@@ -167,6 +169,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         ])
         {
             Preflight = Restore.Preflight(state),
+            OnAbort = ApiServers.Controllers.StartAsync,
             Notes = [.. VersionNotes(state), .. EarlierUndoNotes(state), .. pending.Length == 0 ? [] : Notes(state)],
             DataLoss = pending.Length == 0 ? null : DataLoss(state),
             Downtime = state.IsLive ? "the cluster is unavailable from the stop of the members until they have started again." : null,

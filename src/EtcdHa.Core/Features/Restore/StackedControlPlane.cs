@@ -14,13 +14,15 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
 {
     private const string Components = "the API server, the controller manager and the scheduler";
 
+    private static readonly StoppedControlPlane Pods = StoppedControlPlane.ForStackedRestore;
+
     private readonly List<(string Host, EtcdHaException Error)> _failures = [];
 
     public Phase Stop => new Phase("stop-control-plane", $"Stop {Components} on each node")
     {
         Preconditions = [RequireNodesAsync],
-        Pending = Change.On(Nodes, $"move their manifests to {StoppedControlPlane.Folder}, and restart the kubelet"),
-        Apply = token => context.OnHostsAsync(Nodes, (_, session, t) => StoppedControlPlane.StopAsync(session, t), token),
+        Pending = Change.On(Nodes, $"move their manifests to {Pods.Folder}, and restart the kubelet"),
+        Apply = token => context.OnHostsAsync(Nodes, (_, session, t) => Pods.StopAsync(session, t), token),
         OnFailure = StartAgainAsync,
     }.When(state.IsStacked && state.Pending.Length > 0);
 
@@ -71,15 +73,15 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     }
 
     private Task StartAgainAsync(CancellationToken cancellationToken)
-        => context.OnHostsAsync(Nodes, (_, session, token) => StoppedControlPlane.StartAsync(session, token), cancellationToken);
+        => context.OnHostsAsync(Nodes, (_, session, token) => Pods.StartAsync(session, token), cancellationToken);
 
     // An API server that does not become ready must not keep the restore of etcd from finishing.
     private async Task StartAsync(CancellationToken cancellationToken)
     {
-        await context.OnHostsAsync(state.Members, (_, session, token) => StoppedControlPlane.StartAsync(session, token), cancellationToken);
+        await context.OnHostsAsync(state.Members, (_, session, token) => Pods.StartAsync(session, token), cancellationToken);
         await context.OnHostsAsync(
             state.Dropped.Where(member => state.Hosts.ContainsKey(member.Name)),
-            (_, session, token) => StoppedControlPlane.AbandonAsync(session, token), cancellationToken);
+            (_, session, token) => Pods.AbandonAsync(session, token), cancellationToken);
         foreach (ApiServerHost server in (await ApiServersAsync(cancellationToken)).Where(server => server.Found.Manifest is not null))
         {
             try

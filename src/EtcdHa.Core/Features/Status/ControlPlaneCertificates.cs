@@ -3,13 +3,14 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Features.Certificates;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Reads the certificates that the API servers use for etcd.</summary>
+/// <summary>Reads the certificates that the API servers use for etcd, and what interrupted commands have left on their hosts.</summary>
 internal static class ControlPlaneCertificates
 {
     /// <summary>Checks all control plane hosts at the same time. Changes nothing.</summary>
@@ -26,10 +27,13 @@ internal static class ControlPlaneCertificates
         return await Task.WhenAll(topology.ControlPlaneHosts().Select(async host =>
         {
             List<EtcdCertificateStatus> found = [];
+            var check = new ControlPlaneCheck(host.ToString(), found);
             string? failure = null;
             try
             {
-                await inspector.InspectApiServerAsync(place, targets.Resolve(host, topology), found.Add);
+                ResolvedSshTarget target = targets.Resolve(host, topology);
+                check = await WithUnfinishedAsync(check, connector, target, limit.Token);
+                await inspector.InspectApiServerAsync(place, target, found.Add);
             }
             catch (EtcdHaException e)
             {
@@ -40,7 +44,20 @@ internal static class ControlPlaneCertificates
                 failure = ConnectionFault.NoAnswer(time);
             }
 
-            return new ControlPlaneCheck(host.ToString(), found, failure);
+            return check with { Failure = failure };
         }));
+    }
+
+    private static async Task<ControlPlaneCheck> WithUnfinishedAsync(
+        ControlPlaneCheck check, ISshConnector connector, ResolvedSshTarget target, CancellationToken cancellationToken)
+    {
+        StoppedControlPlane[] groups = [StoppedControlPlane.ForExternalRestore, StoppedControlPlane.ForObjectRestore];
+        await using HostSession session = await HostSession.OpenAsync(connector, target, run: null, cancellationToken);
+        HostAnswer answer = await session.QueryAsync([OperationRecord.Query, .. groups.Select(g => g.IsStoppedQuery)], cancellationToken);
+        return check with
+        {
+            Stopped = [.. groups.Where(group => answer.Of(group.IsStoppedQuery))],
+            ObjectRestore = answer.Of(OperationRecord.Query).OfType<ObjectRestoreRecord>().FirstOrDefault(),
+        };
     }
 }

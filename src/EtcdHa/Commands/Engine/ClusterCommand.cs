@@ -180,7 +180,8 @@ public abstract class ClusterCommand : MemberCommand
         }
     }
 
-    private void ReportInterruption()
+    /// <summary>Runs on the pipeline thread after Ctrl+C, when only the host can still show text.</summary>
+    private protected virtual void ReportInterruption()
     {
         foreach (ClusterWork cluster in _unfinished.Values)
         {

@@ -5,26 +5,31 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lists the Kubernetes objects deleted, changed or created since a snapshot.</summary>
+/// <summary>Lists the Kubernetes objects that differ between a snapshot and the cluster.</summary>
 /// <remarks>
 /// <para>The cmdlet compares the keys and revisions in a backup, or in a snapshot from etcdctl, with those in the running cluster. It
 /// returns one result for each object that differs. It shows no content of any object, and changes nothing. The cluster needs a
 /// quorum.</para>
-/// <para>An object counts as changed if its key was written again, even with the same content. That includes an object that was deleted and
-/// then created again. Only the API server's default key prefix, /registry, is compared. Keys with control or invisible characters
-/// are skipped.</para>
+/// <para>An object is Replaced if it was deleted, and another object has its name now. It is Changed if the same object was written again,
+/// even with the same content. Events are listed only if -ResourceType selects them. Only the API server's default key prefix, /registry,
+/// is compared. Keys with control or invisible characters are skipped.</para>
 /// <para>To bring deleted objects back, pipe them to Restore-EtcdObject.</para>
 /// <para>See about_EtcdHa_DeletedObjects.</para>
 /// </remarks>
 /// <example>
-/// <summary>List what was deleted in a namespace</summary>
-/// <code>Compare-EtcdSnapshot ./snapshot.db -Topology ./etcd.yaml -Namespace shop | Where-Object Change -eq Deleted</code>
+/// <summary>List what has happened in a namespace</summary>
+/// <code>Compare-EtcdSnapshot ./snapshot.db -Topology ./etcd.yaml -Namespace shop</code>
 /// <para>The output includes the Namespace itself, and the volumes of its claims.</para>
+/// </example>
+/// <example>
+/// <summary>Find the backups that have a deleted Secret</summary>
+/// <code>Get-EtcdBackup ./backups | Compare-EtcdSnapshot -Topology ./etcd.yaml -ResourceType secrets -Name db</code>
+/// <para>The output has one table for each backup in which the Secret differs from the cluster.</para>
 /// </example>
 /// <example>
 /// <summary>Count the differences by resource type</summary>
 /// <code>Compare-EtcdSnapshot ./snapshot.db -Topology ./etcd.yaml | Group-Object Change, ResourceType -NoElement</code>
-/// <para>Leases and Events change all the time in a running cluster.</para>
+/// <para>Leases change all the time in a running cluster.</para>
 /// </example>
 [Cmdlet(VerbsData.Compare, "EtcdSnapshot")]
 [OutputType(typeof(EtcdObjectDifference))]
@@ -50,7 +55,7 @@ public sealed class CompareEtcdSnapshotCommand : ClusterCommand
     /// The resource types to compare, in the plural, such as secrets or certificates.cert-manager.io. Only custom resources and the
     /// extension APIs have the API group in their names. Wildcards are allowed.
     /// </summary>
-    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all types")]
+    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all types except events")]
     public string[]? ResourceType { get; set; }
 
     /// <summary>The names of the objects to compare. Wildcards are allowed.</summary>
@@ -80,16 +85,20 @@ public sealed class CompareEtcdSnapshotCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        ObjectFilter filter = new(MatcherOf(Namespace), MatcherOf(ResourceType), MatcherOf(Name));
+        ObjectFilter filter = new(
+            PatternsOf(nameof(Namespace), Namespace), PatternsOf(nameof(ResourceType), ResourceType), PatternsOf(nameof(Name), Name));
+        var comparison = new SnapshotComparison(cluster.Context, filter);
         foreach (string file in _files)
         {
-            cluster.Pipeline.WriteObjects(await new SnapshotComparison(cluster.Context, filter).RunAsync(file, cancellationToken));
+            cluster.Pipeline.WriteObjects(await comparison.RunAsync(file, cancellationToken));
+        }
+
+        foreach (string warning in comparison.Warnings())
+        {
+            cluster.Pipeline.WriteWarning(warning);
         }
     }
 
-    private static Func<string, bool>? MatcherOf(string[]? wildcards)
-    {
-        WildcardPattern[]? patterns = wildcards?.Select(Wildcards.Pattern).ToArray();
-        return patterns is null ? null : text => Array.Exists(patterns, pattern => pattern.IsMatch(text));
-    }
+    private static ObjectPattern[] PatternsOf(string parameter, string[]? wildcards)
+        => [.. (wildcards ?? []).Select(text => new ObjectPattern(parameter, text, Wildcards.Pattern(text).IsMatch))];
 }

@@ -48,8 +48,8 @@ namespace EtcdHa.Commands;
 /// that watch etcd keys therefore never see the revision decrease, even if you restore the same snapshot twice.</para>
 /// <para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API
 /// servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to
-/// restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. You must restart the controller
-/// managers, schedulers and kubelets yourself. A warning shows the commands for those restarts.</para>
+/// restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. The cmdlet also restarts the
+/// controller managers and schedulers on those hosts. You must restart the kubelets and operators yourself, as a warning shows.</para>
 /// <para>To resume an interrupted restore, run the same command again. Get-EtcdCluster shows that command, and how to abandon the restore
 /// instead. On another workstation, first import the cluster with Import-EtcdCluster.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the

@@ -143,7 +143,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
             return model.With(members, h => h with { Pod = Pod.Running });
         }
 
-        if (Says(action, StoppedControlPlane.Folder))
+        if (Says(action, StoppedControlPlane.RestoreFolder))
         {
             Require(members.All(i => model.Hosts[i].Data == model.Live), "an API server would use other data than the cluster's");
             return model.With(members, h => h with { IsControlPlaneStopped = false });
@@ -157,7 +157,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     {
         int[] members = Indexes(action.Members);
         bool startsEtcd = Says(action, "mv $last");
-        bool startsApiServer = Says(action, StoppedControlPlane.Folder);
+        bool startsApiServer = Says(action, StoppedControlPlane.RestoreFolder);
         Require(members.Length > 0 && members.All(i => model.Hosts[i].IsUsable), "the commands are for a host that is unusable");
         Require(
             !(startsEtcd || startsApiServer) || members.All(i => model.Hosts[i].Data != model.Other),

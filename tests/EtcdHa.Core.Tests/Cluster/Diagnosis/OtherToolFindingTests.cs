@@ -124,7 +124,7 @@ public sealed class OtherToolFindingTests
         EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(new ModelCluster([Up, Up, Up], Unfinished.RestorePrepared).Stacked()));
 
         Assert.Equal(EtcdClusterState.AtRisk, status.State);
-        Wording.Mentions(status.NextSteps[0].Description, "infra0, infra1, infra2", StoppedControlPlane.Folder);
+        Wording.Mentions(status.NextSteps[0].Description, "infra0, infra1, infra2", StoppedControlPlane.RestoreFolder);
     }
 
     [Theory]

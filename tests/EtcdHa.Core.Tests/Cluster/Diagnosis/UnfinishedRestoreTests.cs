@@ -81,7 +81,8 @@ public sealed class UnfinishedRestoreTests
         EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(StoppedNodes, host => host with { Restore = null }));
 
         Wording.Mentions(Assert.Single(status.Findings, f => f.Id == EtcdFindingId.RestoreUnfinished).Evidence, "API server");
-        Assert.DoesNotContain(status.NextSteps, step => step.Description.Contains(StoppedControlPlane.Folder, StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            status.NextSteps, step => step.Description.Contains(StoppedControlPlane.RestoreFolder, StringComparison.Ordinal));
     }
 
     private static Func<InspectedHost, InspectedHost> Recording(Func<RestoreRecord, RestoreRecord> change)

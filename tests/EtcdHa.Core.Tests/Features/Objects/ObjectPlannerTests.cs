@@ -1,27 +1,16 @@
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.Objects;
-using EtcdHa.Core.Tests.Documents.Pki;
-using Google.Protobuf;
 
 namespace EtcdHa.Core.Tests.Features.Objects;
 
-/// <summary>The objects here are JSON, and an object's UID is its key. The lab tests have the API server's protobuf.</summary>
-public sealed class ObjectPlannerTests
+public sealed class ObjectPlannerTests : ObjectTest
 {
-    private const string Definition = "apiextensions.k8s.io/customresourcedefinitions/widgets.example.com";
-    private const string Claim = "persistentvolumeclaims/shop/data";
-    private const string Deleting = ""","deletionTimestamp":"2026-01-01T00:00:00Z" """;
-
-    private long _revision;
-
-    private StoredObject Shop => Object("namespaces/shop");
-
     [Fact]
     public void Objects_are_ordered_by_what_the_controllers_need_and_not_by_their_age()
     {
         string[] order =
         [
-            "serviceaccounts/shop/default", "namespaces/shop", Definition, "serviceaccounts/shop/app", "secrets/shop/db",
+            Definition, "namespaces/shop", "serviceaccounts/shop/app", "secrets/shop/db",
             "rolebindings/shop/ada", Claim, "persistentvolumes/data", "services/specs/shop/web", "example.com/widgets/shop/blue",
             "validatingwebhookconfigurations/check",
         ];
@@ -30,7 +19,7 @@ public sealed class ObjectPlannerTests
     }
 
     [Fact]
-    public void Owned_objects_follow_their_owner_at_once_and_a_volume_waits_for_its_owned_claim()
+    public void Owned_objects_follow_their_owner_and_a_volume_waits_for_its_owned_claim()
     {
         ObjectPlan plan = Plan(
             [
@@ -43,11 +32,10 @@ public sealed class ObjectPlannerTests
 
         Assert.Equal(
             [
-                "statefulsets/shop/db", Claim, "deployments/shop/web", "replicasets/shop/new", "replicasets/shop/old",
-                "deployments/shop/next", "persistentvolumes/data",
+                "statefulsets/shop/db", Claim, "persistentvolumes/data", "deployments/shop/web", "deployments/shop/next",
+                "replicasets/shop/old", "replicasets/shop/new",
             ],
             OrderOf(plan));
-        Assert.Equal([false, true, false, true, true, false, false], plan.Creations.Select(item => item.FollowsOwner));
     }
 
     [Fact]
@@ -118,11 +106,62 @@ public sealed class ObjectPlannerTests
         StoredObject[] owned = [Object("replicasets/shop/web", OwnedBy(Owner))];
 
         Assert.Equal([EtcdError.ObjectOwnerMissing], RefusalsOf(owned, Shop, Encrypted("secrets/shop/web")));
-        Assert.Equal([EtcdError.ObjectOwnerMissing], RefusalsOf([.. owned, Object(Owner)], Shop, Object(Owner, uid: "new")));
         Assert.Equal([EtcdError.ObjectOwnerMissing], RefusalsOf(owned, Shop, Object(Owner, Deleting)));
         Assert.Equal([EtcdError.ObjectOwnerMissing], RefusalsOf([.. owned, Object(Owner, OwnedBy("replicasets/shop/web"))], Shop));
         Assert.Empty(RefusalsOf(owned, Shop, Object(Owner)));
         Assert.Equal("deployments shop/web", Assert.Single(Plan(owned, Shop, Encrypted(Owner)).Unchecked).ToString());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_dependents_of_a_replaced_owner_are_left_out_and_those_with_data_are_conflicts(bool isOwnerSelected)
+    {
+        const string Owner = "statefulsets/shop/db";
+        StoredObject job = Object("jobs/shop/setup", OwnedBy(Owner));
+        StoredObject[] data = [Volume("Delete"), Object(Claim, OwnedBy(Owner)), Object("secrets/shop/db", OwnedBy("jobs/shop/setup"))];
+        StoredObject[] owner = isOwnerSelected ? [Object(Owner)] : [];
+
+        ObjectPlan plan = Plan([.. data, job, .. owner, Object("roles/shop/ada")], Shop, Object(Owner, uid: "new"));
+
+        Assert.Empty(plan.Refusals);
+        Assert.Equal(["roles/shop/ada"], OrderOf(plan));
+        Assert.Equal(EtcdObjectState.LeftOut, plan.Outcomes[job.Key.Text].State);
+        Assert.All(data, item => Assert.Equal(EtcdObjectState.Conflict, plan.Outcomes[item.Key.Text].State));
+    }
+
+    [Fact]
+    public void The_gaps_name_replaced_data_first_and_then_what_stays_deleted_or_changed()
+    {
+        StoredObject[] selected =
+            [Object("configmaps/shop/edited"), Object("jobs/shop/a"), Object(Claim, spec: """ "volumeName":"data" """)];
+        StoredObject[] others =
+        [
+            Encrypted("secrets/shop/replaced"), Object("roles/shop/owned", OwnedBy("jobs/shop/a")), Encrypted("secrets/shop/deleted"),
+            Object("clusterroles/shop"), Object("namespaces/other"), Object("secrets/other/a"), Object("events/shop/a"),
+        ];
+        Dictionary<ObjectKey, StoredObject> present = new[]
+        {
+            Shop, Object("configmaps/shop/edited", spec: """ "a":1 """), Object(Claim, uid: "new"), Volume("Retain"),
+            Encrypted("secrets/shop/replaced", "new"),
+        }.ToDictionary(item => item.Key);
+        var unselected = new UnselectedObjects(Saved(selected), present.Keys.ToHashSet());
+        foreach (StoredObject item in selected.Concat(others).Where(item => unselected.MayNeed(item.Key)))
+        {
+            unselected.Add(item);
+        }
+
+        Wording.Approve(ObjectText.Gaps(ObjectPlanner.Plan(Saved(selected), present), unselected));
+    }
+
+    [Fact]
+    public void A_stuck_namespace_is_reported_with_the_objects_that_hold_it()
+    {
+        StoredObject[] present = [Object("namespaces/shop", Deleting), Object("jobs/shop/held", ""","finalizers":["example.com/a"]""")];
+
+        ObjectPlan plan = ObjectPlanner.Plan(Saved(Object("roles/shop/a"), Object("roles/shop/b")), present.ToDictionary(item => item.Key));
+
+        Wording.Approve(Assert.Single(plan.Refusals).Message);
     }
 
     [Theory]
@@ -145,7 +184,8 @@ public sealed class ObjectPlannerTests
         EtcdError[] refused = [EtcdError.VolumeClaimMissing];
 
         Assert.Equal(refused, RefusalsOf([Volume("Delete")], Shop));
-        Assert.Equal(refused, RefusalsOf([Volume("Recycle"), Object(Claim)], Shop, Object(Claim, uid: "new")));
+        Assert.Equal(refused, RefusalsOf([Volume("Recycle")], Shop, Object(Claim, uid: "new")));
+        Assert.Equal(refused, RefusalsOf([Volume("Delete"), Object(Claim, OwnedBy("jobs/shop/a"))], Shop, Encrypted("jobs/shop/a")));
         Assert.Equal(refused, RefusalsOf([Volume("Delete")], Shop, Object(Claim, Deleting)));
         Assert.Equal(refused, RefusalsOf([Volume("Delete"), Encrypted(Claim)], Shop));
         Assert.Equal(refused, RefusalsOf([Encrypted("persistentvolumes/data"), Object(Claim)], Shop));
@@ -173,55 +213,13 @@ public sealed class ObjectPlannerTests
         StoredObject replaced = Shop;
 
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(
-            () => SavedObjects.Of(new Dictionary<ObjectKey, StoredObject> { [replaced.Key] = replaced }, [DifferenceOf(Shop)]));
+            () => SavedObjects.Of(new Dictionary<ObjectKey, StoredObject> { [replaced.Key] = replaced }, "/night.db", [Select(Shop)]));
 
         Assert.Equal(EtcdError.SnapshotChanged, error.Id);
-    }
-
-    private static ObjectPlan Plan(StoredObject[] selected, params StoredObject[] present)
-    {
-        SavedObjects saved = SavedObjects.Of(selected.ToDictionary(item => item.Key), [.. selected.Select(DifferenceOf)]);
-        return ObjectPlanner.Plan(saved, present.Where(item => ObjectPlanner.Related(saved)(item.Key)).ToDictionary(item => item.Key));
     }
 
     private static EtcdError[] RefusalsOf(StoredObject[] selected, params StoredObject[] present)
         => [.. Plan(selected, present).Refusals.Select(error => error.Id)];
 
     private static IEnumerable<string> OrderOf(ObjectPlan plan) => plan.Creations.Select(item => item.Key.Text["/registry/".Length..]);
-
-    private static string OwnedBy(string key)
-    {
-        string kind = char.ToUpperInvariant(key[0]) + key.Split('/')[0][1..^1];
-        return $$""","ownerReferences":[{"kind":"{{kind}}","name":"{{key.Split('/')[^1]}}","uid":"{{key}}"}]""";
-    }
-
-    private static EtcdObjectDifference DifferenceOf(StoredObject item) => new()
-    {
-        Change = EtcdObjectChange.Deleted,
-        ResourceType = item.Key.ResourceType,
-        Namespace = item.Key.Namespace,
-        Name = item.Key.Name,
-        Key = item.Key.Text,
-        SnapshotRevision = item.Entry.ModRevision,
-        SnapshotPath = "/night.db",
-        Topology = Make.Topology(),
-        StagingPath = "/staging",
-    };
-
-    private StoredObject Volume(string policy) => Object(
-        "persistentvolumes/data",
-        spec: $$""" "persistentVolumeReclaimPolicy":"{{policy}}","claimRef":{"namespace":"shop","name":"data","uid":"{{Claim}}"} """);
-
-    private StoredObject Object(string key, string metadata = "", string spec = "", string rest = "", string? uid = null)
-        => Stored(key, $$"""{"apiVersion":"v1","metadata":{"uid":"{{uid ?? key}}"{{metadata}} },"spec":{ {{spec}} }{{rest}} }""");
-
-    private StoredObject Encrypted(string key, string text = "") => Stored(key, $"k8s:enc:aescbc:v1:key1:{text}");
-
-    private StoredObject Stored(string key, string value)
-    {
-        _revision++;
-        return new(
-            ObjectKey.Parse($"/registry/{key}")!,
-            new() { Value = ByteString.CopyFromUtf8(value), CreateRevision = _revision, ModRevision = _revision });
-    }
 }

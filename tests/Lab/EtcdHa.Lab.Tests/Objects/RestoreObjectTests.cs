@@ -1,3 +1,4 @@
+using System.Management.Automation;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
 
@@ -41,6 +42,125 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
     private readonly LabHost _node = LabEnvironment.Hosts()[0];
 
     [LabFact]
+    public void A_restored_Deployment_keeps_its_ReplicaSet_when_a_Pod_is_later_taken_out_of_service()
+    {
+        Shop shop = new Shop(_node, "relabel").Create();
+        BackUp(shop);
+        shop.DeleteDeployment();
+
+        _folder.Succeed($"{Compare(shop)} | Restore-EtcdObject");
+
+        shop.RequireDeploymentSurvivesRelabeling();
+    }
+
+    [LabFact]
+    public void A_StatefulSet_of_a_restored_custom_resource_keeps_its_claim_when_it_is_later_scaled_down()
+    {
+        Shop shop = new Shop(_node, "scale").Create();
+        string owner = shop.Kubectl("get widget blue --output jsonpath={.metadata.uid}");
+        shop.Apply(OwnedByWidget("ConfigMap", owner));
+        shop.AwaitCollector("example.com/v1", "Widget");
+        BackUp(shop);
+        shop.Kubectl("delete crd widgets.example.com");
+        shop.Await("get configmaps --output name | grep -c /blue | grep -qx 0");
+
+        ScriptResult result = _folder.Succeed(
+            "Compare-EtcdSnapshot ./scale.db -ResourceType widgets, customresourcedefinitions | Restore-EtcdObject");
+        shop.Apply(StatefulSet("blue", replicas: 2, owner));
+        shop.Await("get pvc --output jsonpath='{..ownerReferences[*].name}' | grep -q 'blue blue'");
+        shop.Await("get pod blue-1");
+        const string Kept = "get statefulset/blue pvc/data-blue-0 --ignore-not-found --output jsonpath='{.items[*].metadata.uid}'";
+        string uids = shop.Kubectl(Kept);
+        shop.Kubectl("scale statefulset blue --replicas 1");
+        shop.Await("get pods,pvc --output name | grep -c blue-1 | grep -qx 0");
+        shop.AwaitCollector();
+
+        Assert.Equal(uids, shop.Kubectl(Kept));
+        Wording.Mentions(string.Concat(result.Warnings), "scale/blue");
+    }
+
+    [LabFact]
+    public void Restored_Secrets_stay_readable_when_the_key_from_the_time_of_the_snapshot_is_removed()
+    {
+        var shop = new Shop(_node, "retired");
+        shop.Kubectl("create namespace retired");
+        _node.EncryptSecrets(("old", 4), ("key1", 1));
+        shop.Kubectl("create secret generic db --from-literal password=hunter2");
+        shop.Kubectl("create secret generic blocked --from-literal password=hunter2");
+        BackUp(shop);
+        shop.Kubectl("delete secrets db blocked");
+        _node.EncryptSecrets(("key1", 1), ("old", 4));
+        string restore = $"{Compare(shop, "-Name db")} | Restore-EtcdObject";
+
+        Assert.Equal([EtcdObjectState.Restored], StatesOf(restore));
+        Assert.DoesNotContain(":v1:old:", Etcdctl("get /registry/secrets/retired/db"), StringComparison.Ordinal);
+        Assert.Equal([EtcdObjectState.AlreadyPresent], StatesOf(restore));
+
+        shop.Apply("""
+            apiVersion: admissionregistration.k8s.io/v1
+            kind: ValidatingWebhookConfiguration
+            metadata: { name: down }
+            webhooks:
+            - name: down.example.com
+              clientConfig: { url: "https://127.0.0.1:1" }
+              rules: [{ apiGroups: [""], apiVersions: [v1], operations: ["*"], resources: [secrets, configmaps] }]
+              sideEffects: None
+              admissionReviewVersions: [v1]
+            """);
+        ScriptResult blocked = _folder.Run($"{Compare(shop, "-Name blocked")} | Restore-EtcdObject");
+        shop.Kubectl("delete validatingwebhookconfiguration down");
+        string command = blocked.RequireNoErrors().Warnings[^1].Split('\n')[^1];
+        _node.Root($"until {command}; do sleep 1; done");
+
+        _node.EncryptSecrets(("key1", 1));
+        Assert.Equal("aHVudGVyMg== aHVudGVyMg==", shop.Kubectl("get secrets --output jsonpath='{..password}'"));
+        shop.RequireListable();
+    }
+
+    [LabFact]
+    public void A_custom_resource_comes_back_while_its_conversion_webhook_is_down_and_later_gets_the_new_storage_version()
+    {
+        const string Webhook =
+            """{ strategy: Webhook, webhook: { conversionReviewVersions: [v1], clientConfig: { url: "https://127.0.0.1:1" } } }""";
+        var shop = new Shop(_node, "versions");
+        string restore = $"{Compare(shop, "-Name orders")} | Restore-EtcdObject";
+        shop.Kubectl("create namespace versions");
+        Define("v1beta1", "{ strategy: None }");
+        shop.Apply("{ apiVersion: example.com/v1beta1, kind: Queue, metadata: { name: orders } }");
+        BackUp(shop);
+        shop.Kubectl("delete queue orders");
+        Define("v1beta1", Webhook);
+
+        ScriptResult result = _folder.Run(restore);
+        shop.Kubectl("""patch crd queues.example.com --type merge --patch '{"spec":{"conversion":{"strategy":"None","webhook":null}}}'""");
+        Assert.Equal(EtcdObjectState.Restored, result.RequireNoErrors().As<EtcdObjectRestore>().Single().State);
+
+        Define("v1", "{ strategy: None }");
+        _folder.Succeed(restore);
+        Assert.StartsWith(
+            """{"apiVersion":"example.com/v1",""", Etcdctl("get /registry/example.com/queues/versions/orders --print-value-only"),
+            StringComparison.Ordinal);
+
+        void Define(string stored, string conversion)
+        {
+            shop.Apply($$"""
+                apiVersion: apiextensions.k8s.io/v1
+                kind: CustomResourceDefinition
+                metadata: { name: queues.example.com }
+                spec:
+                  group: example.com
+                  scope: Namespaced
+                  names: { plural: queues, kind: Queue }
+                  conversion: {{conversion}}
+                  versions:
+                  - { name: v1, served: true, storage: {{stored == "v1"}}, schema: { openAPIV3Schema: { type: object } } }
+                  - { name: v1beta1, served: true, storage: {{stored != "v1"}}, schema: { openAPIV3Schema: { type: object } } }
+                """);
+            shop.Await("get queues.v1beta1.example.com");
+        }
+    }
+
+    [LabFact]
     public void Objects_are_refused_while_their_namespace_is_being_deleted_or_is_missing()
     {
         Shop shop = new Shop(_node, "ending").Create();
@@ -48,7 +168,7 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
         shop.Apply("{ apiVersion: v1, kind: ConfigMap, metadata: { name: held, finalizers: [example.com/hold] } }");
         shop.Kubectl("delete namespace ending --wait=false");
         shop.Await("get secrets --output name | wc -l | grep -qx 0");
-        RequireRefusal(shop, $"{Deleted(shop)} | Restore-EtcdObject", "ObjectNamespaceMissing", "ending is being deleted");
+        RequireRefusal(shop, $"{Deleted(shop)} | Restore-EtcdObject", "ObjectNamespaceMissing", "held (finalizer example.com/hold)");
 
         shop.Kubectl("""patch configmap held --type merge --patch '{"metadata":{"finalizers":null}}'""");
         shop.Await("get namespaces --output name | grep -c /ending | grep -qx 0");
@@ -71,14 +191,14 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
     }
 
     [LabFact]
-    public void A_ReplicaSet_is_refused_if_its_Deployment_has_another_UID_and_that_Deployment_is_a_conflict()
+    public void A_ReplicaSet_is_left_out_if_its_Deployment_has_another_UID_and_that_Deployment_is_a_conflict()
     {
         Shop shop = new Shop(_node, "owner").Create();
         BackUp(shop);
         shop.Kubectl("delete deployment web --cascade=foreground");
         shop.Kubectl("create deployment web --image other");
         string uids = shop.Uids();
-        RequireRefusal(shop, $"{Deleted(shop)} | Restore-EtcdObject", "ObjectOwnerMissing", "replicasets owner/web-");
+        Assert.Equal([EtcdObjectState.LeftOut], StatesOf($"{Deleted(shop, "-ResourceType replicasets")} | Restore-EtcdObject"));
 
         ScriptResult result = _folder.Run($"{Compare(shop, "-ResourceType deployments")} | Restore-EtcdObject");
 
@@ -143,7 +263,7 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
     }
 
     [LabFact]
-    public void No_object_is_written_before_its_large_owner_and_no_volume_loses_its_claim()
+    public void Chains_of_owners_come_back_complete_with_their_claims_and_volumes()
     {
         Shop shop = new Shop(_node, "chains").Create();
         int[] chains = [0, 1, 2, 3];
@@ -167,36 +287,12 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
             shop.Await($"get pvc data-w{i}-0 --output jsonpath='{{.status.phase}} {{..ownerReferences[*].name}}' | grep -qx 'Bound w{i}'");
         }
 
+        string uids = shop.Uids();
         BackUp(shop);
         shop.Delete();
         shop.Await("get pv --output name | grep -c /chains-w | grep -qx 0");
 
-        // With the controllers running, a race can still be lost. It must then end as an error, without a volume that would be deleted.
-        ScriptResult result = _folder.Run($"{Deleted(shop)} | Restore-EtcdObject");
-
-        Assert.Contains(result.Warnings, warning => warning.Contains("Stop kube-controller-manager", StringComparison.Ordinal));
-        Dictionary<string, EtcdObjectRestore> rows = result.As<EtcdObjectRestore>().ToDictionary(row => $"{row.ResourceType} {row.Name}");
-        Assert.All(chains, i =>
-        {
-            bool hasClaim = rows[$"persistentvolumeclaims data-w{i}-0"].State == EtcdObjectState.Restored;
-            EtcdObjectRestore volume = rows[$"persistentvolumes chains-w{i}"];
-            Assert.Equal(hasClaim, volume.State == EtcdObjectState.Restored);
-            Assert.True(hasClaim || volume.Reason.EndsWith("which was not restored", StringComparison.Ordinal), volume.Reason);
-        });
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', result.Errors));
-
-        // The advised procedure brings back every object.
-        shop.Delete();
-        shop.Await("get pv --output name | grep -c /chains-w | grep -qx 0");
-        string uids;
-        const string Manifest = "kube-controller-manager.yaml";
-        using (_node.Inject(
-            $"mv /etc/kubernetes/manifests/{Manifest} /etc/kubernetes/; while pgrep -x kube-controller; do sleep 1; done",
-            $"mv /etc/kubernetes/{Manifest} /etc/kubernetes/manifests/"))
-        {
-            _folder.Succeed($"{Deleted(shop)} | Restore-EtcdObject");
-            uids = shop.Uids();
-        }
+        _folder.Succeed($"{Compare(shop)} | Restore-EtcdObject");
 
         shop.AwaitControllers();
         shop.Await("get pvc --no-headers | grep -c Bound | grep -qx 5");
@@ -208,11 +304,7 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
     {
         Shop shop = new Shop(_node, "owned").Create();
         string owner = shop.Kubectl("get widget blue --output jsonpath={.metadata.uid}");
-        shop.Apply($$"""
-            apiVersion: v1
-            kind: Secret
-            metadata: { name: blue, ownerReferences: [{ apiVersion: example.com/v1, kind: Widget, name: blue, uid: {{owner}} }] }
-            """);
+        shop.Apply(OwnedByWidget("Secret", owner));
         string uids = shop.Uids();
         BackUp(shop);
         shop.Delete();
@@ -230,7 +322,7 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
         string uids = shop.Uids();
         BackUp(shop);
         shop.Delete();
-        KillAtFirstSecret(shop);
+        KillAtFirst("secrets", shop);
 
         _folder.Succeed($"{Deleted(shop)} | Restore-EtcdObject");
 
@@ -263,10 +355,66 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
         shop.RequireListable();
 
         // Nobody runs the command again after this kill.
-        KillAtFirstSecret(shop);
+        KillAtFirst("secrets", shop);
         Assert.NotEmpty(Etcdctl("get --prefix /registry/secrets/keys/ --keys-only"));
         shop.RequireListable();
         shop.Await("get secrets --output name | wc -l | grep -qx 0");
+
+        _node.Root(string.Join('\n', Unfinished()!.Actions[^1].Description.Split('\n')[1..]));
+        Assert.Null(Unfinished());
+        shop.AwaitCollector();
+    }
+
+    [LabFact]
+    public void After_Ctrl_C_the_controller_manager_stays_stopped_only_for_a_missing_dependent_and_the_status_resumes_the_selection()
+    {
+        Shop shop = new Shop(_node, "resumed").Create();
+        shop.Kubectl("create configmap unwanted");
+        shop.Kubectl("create configmap other");
+        string uids = shop.Uids();
+        BackUp(shop);
+        shop.Delete();
+        string restore = $"{Compare(shop)} | Where-Object Name -notin unwanted, other | Restore-EtcdObject";
+
+        StopAtFirst("secrets", restore);
+        Assert.Null(Unfinished());
+        shop.AwaitCollector();
+
+        StopAtFirst("replicasets", restore);
+        _folder.Succeed($"{Compare(shop, "-Name other")} | Restore-EtcdObject");
+        Assert.Empty(_node.Root("pgrep -x kube-controller || :"));
+
+        _folder.Succeed(Unfinished()!.Actions[0].Command);
+        shop.AwaitControllers();
+        Assert.Equal(uids, shop.Uids());
+        Assert.Empty(shop.Kubectl("get configmap unwanted --ignore-not-found"));
+        Assert.Null(Unfinished());
+    }
+
+    [LabFact]
+    public void The_comparison_separates_replaced_from_changed_objects_and_leads_from_a_late_backup_to_an_earlier_one()
+    {
+        Shop shop = new Shop(_node, "compared").Create();
+        shop.Kubectl("create secret generic edited");
+        _folder.Succeed("$early = T | Backup-EtcdCluster ./compared");
+        shop.Kubectl("label secret edited a=b");
+        shop.Kubectl("delete secret/db rolebinding/ada deployment/web");
+        shop.Kubectl("create secret generic db");
+        shop.Kubectl("delete events --all");
+        _folder.Succeed("$late = T | Backup-EtcdCluster ./compared");
+        const string Early = "$early | Compare-EtcdSnapshot -Namespace compared";
+
+        ScriptResult secrets = _folder.Succeed($"{Early} -ResourceType secrets, pvc");
+        ScriptResult late = _folder.Succeed("$late | Compare-EtcdSnapshot -Namespace compared -Name ada");
+        ScriptResult edited = _folder.Succeed($"{Early} -Name edited | Restore-EtcdObject");
+
+        Assert.Equal([EtcdObjectChange.Replaced, EtcdObjectChange.Changed], secrets.As<EtcdObjectDifference>().Select(row => row.Change));
+        Wording.Mentions(Assert.Single(secrets.Warnings), "pvc");
+        Assert.DoesNotContain(_folder.Succeed(Early).As<EtcdObjectDifference>(), row => row.ResourceType == "events");
+        Assert.NotEmpty(_folder.Succeed($"{Early} -ResourceType events").Output);
+        Assert.Equal("ada", _folder.Succeed(late.Warnings[^1].Split('\n')[^1]).As<EtcdObjectDifference>().Single().Name);
+        Assert.NotEmpty(edited.As<EtcdObjectRestore>().Single().Reason);
+        Wording.Mentions(string.Concat(edited.Warnings), "compared/edited", "compared/db", "compared/ada");
     }
 
     [LabFact]
@@ -296,9 +444,13 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
         Assert.Empty(Etcdctl("get /registry/configmaps/checks/settings --keys-only"));
         Assert.Equal([EtcdObjectState.Restored], StatesOf($"Compare-EtcdSnapshot ./own.db {Restore}"));
         Assert.Equal([EtcdObjectState.AlreadyPresent], StatesOf($"Compare-EtcdSnapshot ./own.db {Restore}"));
-
-        IEnumerable<EtcdObjectState> StatesOf(string script) => _folder.Succeed(script).As<EtcdObjectRestore>().Select(row => row.State);
     }
+
+    private static string OwnedByWidget(string kind, string owner) => $$"""
+        apiVersion: v1
+        kind: {{kind}}
+        metadata: { name: blue, ownerReferences: [{ apiVersion: example.com/v1, kind: Widget, name: blue, uid: {{owner}} }] }
+        """;
 
     // The StatefulSet owns its claims. A Widget of the same name may own the StatefulSet.
     private static string StatefulSet(string name, int replicas, string? owner) => $$"""
@@ -310,7 +462,7 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
         spec:
           replicas: {{replicas}}
           podManagementPolicy: Parallel
-          persistentVolumeClaimRetentionPolicy: { whenDeleted: Delete }
+          persistentVolumeClaimRetentionPolicy: { whenDeleted: Delete, whenScaled: Delete }
           selector: { matchLabels: { app: {{name}} } }
           template: { metadata: { labels: { app: {{name}} } }, spec: { containers: [{ name: main, image: none }] } }
           volumeClaimTemplates:
@@ -318,9 +470,13 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
             spec: { storageClassName: {{name}}, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }
         """;
 
-    private static string Compare(Shop shop, string filter) => $"Compare-EtcdSnapshot ./{shop.Name}.db -Namespace {shop.Name} {filter}";
+    private static string Compare(Shop shop, string filter = "")
+        => $"Compare-EtcdSnapshot ./{shop.Name}.db -Namespace {shop.Name} {filter}";
 
     private static string Deleted(Shop shop, string filter = "") => $"{Compare(shop, filter)} | Where-Object Change -eq Deleted";
+
+    private IEnumerable<EtcdObjectState> StatesOf(string script)
+        => _folder.Succeed(script).As<EtcdObjectRestore>().Select(row => row.State);
 
     private void BackUp(Shop shop) => _folder.Succeed($"T | Backup-EtcdCluster ./{shop.Name}.db");
 
@@ -344,18 +500,32 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
         shop.RequireListable();
     }
 
-    private void KillAtFirstSecret(Shop shop)
+    private EtcdFinding? Unfinished() => _folder.Succeed("(T | Get-EtcdCluster -Timeout 120).Findings").As<EtcdFinding>()
+        .SingleOrDefault(finding => finding.Id == EtcdFindingId.ObjectRestoreUnfinished);
+
+    private IDisposable BlockReadOf(string type) => _node.Inject(
+        $"""
+        install /dev/stdin /usr/local/bin/kubectl <<'END'
+        #!/bin/sh
+        case "$*" in *'-- {type}'*) touch /run/reading; exec sleep 5 ;; esac
+        exec /usr/bin/kubectl "$@"
+        END
+        """,
+        "rm -f /usr/local/bin/kubectl /run/reading");
+
+    private void KillAtFirst(string type, Shop shop)
     {
-        using IDisposable slowKubectl = _node.Inject(
-            """
-            install /dev/stdin /usr/local/bin/kubectl <<'END'
-            #!/bin/sh
-            case "$*" in *'-- secrets '*) touch /run/reading; exec sleep 5 ;; esac
-            exec /usr/bin/kubectl "$@"
-            END
-            """,
-            "rm -f /usr/local/bin/kubectl /run/reading");
+        using IDisposable blocked = BlockReadOf(type);
         _folder.RunAndKill($"{Deleted(shop)} | Restore-EtcdObject", _node, "[ -e /run/reading ]");
         _folder.Succeed("T | Unlock-EtcdHost");
+    }
+
+    private void StopAtFirst(string type, string script)
+    {
+        using IDisposable blocked = BlockReadOf(type);
+        using PowerShell shell = _folder.Session.Create(script);
+        shell.BeginInvoke();
+        _node.Root("until [ -e /run/reading ]; do sleep 0.1; done", timeoutSec: 240);
+        shell.Stop();
     }
 }

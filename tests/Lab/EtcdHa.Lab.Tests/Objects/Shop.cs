@@ -2,7 +2,7 @@ using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Objects;
 
-/// <summary>An application in a namespace of a real control plane. Its Pods stay pending, because the lab has no worker node.</summary>
+/// <summary>An application in a namespace of a real control plane. Its Pods stay pending, unless a test needs the database.</summary>
 internal sealed class Shop(LabHost host, string name)
 {
     /// <summary>The types of the objects that must come back.</summary>
@@ -27,7 +27,8 @@ internal sealed class Shop(LabHost host, string name)
 
     /// <summary>Creates the application, and waits until its claim is bound.</summary>
     /// <param name="policy">The reclaim policy of the volume.</param>
-    public Shop Create(string policy = "Retain")
+    /// <param name="volume">The end of the volume's name. A second installation needs another volume.</param>
+    public Shop Create(string policy = "Retain", string volume = "data")
     {
         Apply(Definition);
         Kubectl("wait --for condition=Established crd/widgets.example.com");
@@ -52,13 +53,13 @@ internal sealed class Shop(LabHost host, string name)
             - { apiVersion: v1, kind: Service, metadata: { name: db }, spec: { clusterIP: None, selector: { app: db } } }
             - apiVersion: v1
               kind: PersistentVolume
-              metadata: { name: {{name}}-data }
+              metadata: { name: {{name}}-{{volume}} }
               spec:
                 storageClassName: {{name}}
                 persistentVolumeReclaimPolicy: {{policy}}
                 accessModes: [ReadWriteOnce]
                 capacity: { storage: 1Mi }
-                hostPath: { path: /tmp/{{name}} }
+                hostPath: { path: /tmp/{{name}}-{{volume}}, type: DirectoryOrCreate }
             - apiVersion: apps/v1
               kind: Deployment
               metadata: { name: web }
@@ -71,7 +72,14 @@ internal sealed class Shop(LabHost host, string name)
               spec:
                 serviceName: db
                 selector: { matchLabels: { app: db } }
-                template: { metadata: { labels: { app: db } }, spec: { containers: [{ name: db, image: none }] } }
+                template:
+                  metadata: { labels: { app: db } }
+                  spec:
+                    hostNetwork: true
+                    tolerations: [{ operator: Exists }]
+                    nodeSelector: { example.com/database: "yes" }
+                    terminationGracePeriodSeconds: 1
+                    containers: [{ name: db, image: "registry.k8s.io/pause:3.10", volumeMounts: [{ name: data, mountPath: /database }] }]
                 volumeClaimTemplates:
                 - metadata: { name: data }
                   spec: { storageClassName: {{name}}, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }
@@ -80,11 +88,48 @@ internal sealed class Shop(LabHost host, string name)
         return this;
     }
 
+    /// <summary>Lets the database's Pod run, and runs a command in the folder in which that Pod sees its volume.</summary>
+    public string InDatabase(string command)
+    {
+        Kubectl($"label node {host.Name} example.com/database=yes --overwrite");
+        Await("wait --for condition=Ready pod/db-0");
+        return host.Root($"cd /proc/[0-9]*/root/database && {command}");
+    }
+
     /// <summary>Deletes the namespace, and waits until it is gone.</summary>
     public void Delete()
     {
         Kubectl($"delete namespace {name} --wait=false");
         Await($"get namespace {name} --ignore-not-found > /tmp/left && [ ! -s /tmp/left ]");
+    }
+
+    /// <summary>Deletes the Deployment, and waits until the garbage collector has deleted its dependents.</summary>
+    public void DeleteDeployment()
+    {
+        Kubectl("delete deployment web");
+        Await("get replicasets,pods --output name | grep -c /web- | grep -qx 0");
+    }
+
+    /// <summary>Makes the garbage collector examine the ReplicaSet. It deletes one whose Deployment it remembers as deleted.</summary>
+    public void RequireDeploymentSurvivesRelabeling()
+    {
+        AwaitControllers();
+        string uids = Uids();
+        Kubectl("label pods --selector app=web app-");
+        Await("get pods --selector app=web --output name | grep -q .");
+        AwaitCollector();
+        Assert.Equal(uids, Uids());
+    }
+
+    /// <summary>Waits until the garbage collector has done its pending work, and watches a type.</summary>
+    public void AwaitCollector(string apiVersion = "v1", string kind = "ConfigMap")
+    {
+        Apply($$"""
+            apiVersion: {{apiVersion}}
+            kind: {{kind}}
+            metadata: { name: orphan, ownerReferences: [{ apiVersion: v1, kind: ConfigMap, name: none, uid: {{Guid.NewGuid()}} }] }
+            """);
+        Await($"get {kind} --output name | grep -c /orphan | grep -qx 0");
     }
 
     /// <summary>Returns the kind, name and UID of the namespace and of each object in it.</summary>

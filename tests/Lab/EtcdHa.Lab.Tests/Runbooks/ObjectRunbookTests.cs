@@ -11,7 +11,7 @@ public sealed class ObjectRunbookTests : IDisposable
     private readonly Workstation _workstation = new();
 
     [LabFact]
-    public async Task A_deleted_namespace_comes_back_with_its_UIDs_while_a_client_keeps_writing()
+    public async Task A_deleted_namespace_comes_back_while_a_client_keeps_writing_and_gets_its_old_volume_after_GitOps_has_created_it()
     {
         Succeed($"""
             New-EtcdTopology {string.Join(", ", LabEnvironment.Hosts().Select(host => $"{host.Name}={host.Address}"))} -Name prod `
@@ -24,6 +24,7 @@ public sealed class ObjectRunbookTests : IDisposable
         _controlPlane.KubeadmInit(File.ReadAllText(_workstation.Folder + "/kubeadm-config.yaml"));
         _controlPlane.EncryptSecrets(("key1", 1));
         Shop shop = new Shop(_controlPlane, "shop").Create();
+        shop.InDatabase("echo 42 > orders");
         string uids = shop.Uids();
         Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
         shop.Delete();
@@ -33,7 +34,7 @@ public sealed class ObjectRunbookTests : IDisposable
         await using var client = new KubernetesClient(_controlPlane);
         using RunbookRun runbook = Open("deleted-objects.md");
 
-        await client.WithoutFailuresAsync("restore", () => runbook.RunToEnd());
+        await client.WithoutFailuresAsync("restore", () => runbook.RunUntil("GitOps creates the namespace again"));
 
         shop.AwaitControllers();
         Assert.Equal(uids, shop.Uids());
@@ -43,6 +44,23 @@ public sealed class ObjectRunbookTests : IDisposable
         Assert.Equal(apiServer, _controlPlane.ApiServerProcess());
         client.RequireNothingLost();
         shop.RequireListable();
+
+        shop.Delete();
+        shop.Create(policy: "Delete", volume: "new");
+        shop.Kubectl("""patch secret db --patch '{"stringData":{"password":"generated"}}'""");
+        Assert.Empty(shop.InDatabase("ls"));
+        runbook.RunUntil("the operator runs kubectl");
+        foreach (string script in (string[])["retain.sh", "delete.sh"])
+        {
+            _controlPlane.Root(
+                $"export KUBECONFIG=/etc/kubernetes/admin.conf\n{File.ReadAllText($"{_workstation.Folder}/{script}")}", timeoutSec: 180);
+        }
+
+        runbook.RunToEnd();
+
+        Assert.Equal("42", shop.InDatabase("cat orders"));
+        Assert.Equal("hunter2", shop.Kubectl("get secret db --output jsonpath={.data.password} | base64 -d"));
+        Assert.Equal("Released", shop.Kubectl("get pv shop-new --output jsonpath={.status.phase}"));
     }
 
     public void Dispose()

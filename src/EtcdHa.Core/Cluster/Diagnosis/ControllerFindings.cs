@@ -1,0 +1,81 @@
+using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host;
+using static EtcdHa.EtcdActionCondition;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Finds the controller managers that an interrupted command has left stopped.</summary>
+internal static class ControllerFindings
+{
+    public static IEnumerable<EtcdFinding> Of(Advice advice) =>
+        new[] { OfObjectRestore(advice) ?? OfUncheckedHosts(advice), OfExternalRestore(advice) }.OfType<EtcdFinding>();
+
+    private static string Names(IEnumerable<ControlPlaneCheck> hosts) => string.Join(", ", hosts.Select(host => host.Host));
+
+    private static EtcdFinding? OfObjectRestore(Advice advice)
+    {
+        StoppedControlPlane pods = StoppedControlPlane.ForObjectRestore;
+        ControlPlaneCheck[] stopped = [.. advice.Facts.ControlPlane.Where(host => host.Stopped.Contains(pods))];
+        ControlPlaneCheck[] hosts = [.. stopped.Union(advice.Facts.ControlPlane.Where(host => host.ObjectRestore is not null))];
+        if (hosts.Length == 0)
+        {
+            return null;
+        }
+
+        ObjectRestoreRecord? record = hosts.Select(host => host.ObjectRestore).FirstOrDefault(found => found is not null);
+        Proposal resume = new("Resume it. Repeat -LostHost, -SourceCluster or -SkipHashCheck if it had them.", "Restore-EtcdObject")
+        {
+            Arguments = [("Resume", true), ("BackupPath", record?.SnapshotPath ?? "")],
+            Request = new RestoreObjectsRequest(),
+        };
+        Proposal abandon = Proposals.Manual(ShellSteps.Step(
+            "Abandon the restore. Kubernetes may then create empty claims for the workloads that are back, and restored values may still "
+                + $"need an old encryption key. On {Names(hosts)}, run:",
+            ShellSteps.Shell(pods.ManualStart), OperationRecord.EndScript(OperationKind.ObjectRestore)));
+        string evidence = "a restore of objects is unfinished" + (record is null ? "" : $" ({record})")
+            + (stopped.Length == 0 ? "" : $", and has stopped {pods} on {Names(stopped)}");
+        return advice.Finding(
+            ObjectRestoreUnfinished, stopped.Length > 0 ? Critical : Warning, null, evidence,
+            resume.When(record is not null)
+                .If(RestoreIsWanted, "you or a colleague started the restore of objects, and it is no longer running"),
+            abandon.If(ChangeIsUnwanted, "you cannot resume, or do not need the objects"));
+    }
+
+    // An abandoned restore leaves its record on the members' hosts, so that record counts only if the control plane is unknown.
+    private static EtcdFinding? OfUncheckedHosts(Advice advice)
+    {
+        ClusterFacts facts = advice.Facts;
+        bool isUnknown = facts.Topology.ControlPlaneHosts().Count == facts.ControlPlane.Count(host => host.Failure is not null);
+        if (!isUnknown || facts.MostRecorded<ObjectRestoreRecord>(facts.Members) is not { } record)
+        {
+            return null;
+        }
+
+        return advice.Finding(
+            ObjectRestoreUnfinished, Warning, null,
+            $"a restore of objects is unfinished ({record}), and may have stopped {StoppedControlPlane.ControllerManager}",
+            Proposals.Manual("List all control plane hosts under controlPlane in the topology file, and check that SSH works there. "
+                + "Then run Get-EtcdCluster again."));
+    }
+
+    // UnfinishedRestore covers the nodes of stacked members.
+    private static EtcdFinding? OfExternalRestore(Advice advice)
+    {
+        ClusterFacts facts = advice.Facts;
+        StoppedControlPlane pods = StoppedControlPlane.ForExternalRestore;
+        string hosts = Names(facts.ControlPlane.Where(host => host.Stopped.Contains(pods)));
+        if (hosts.Length == 0 || (facts.Topology.ManagedBy == EtcdManager.Kubeadm && facts.Hosts.Any(host => host.IsControlPlaneStopped)))
+        {
+            return null;
+        }
+
+        Proposal start = Proposals.Manual(ShellSteps.Step($"On {hosts}, start {pods}:", ShellSteps.Shell(pods.ManualStart)));
+        return advice.Finding(
+            RestoreUnfinished, Critical, null, $"a restore has stopped {pods} on {hosts}",
+            start.When(UnfinishedRestore.Of(advice) is null));
+    }
+}

@@ -1,0 +1,152 @@
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.Objects;
+
+/// <summary>What a restore of objects has observed.</summary>
+/// <param name="Selection">Objects with different keys, in the order of the results.</param>
+/// <param name="Rewrites">The objects that an API server must write again.</param>
+/// <param name="Gaps">See <see cref="ObjectText.Gaps"/>.</param>
+/// <param name="LeftByOther">The objects that an interrupted restore has not written, and that this one does not select. The controller
+/// managers are stopped for them, so this restore must not start them.</param>
+internal sealed record ObjectRestoreState(
+    IReadOnlyList<SelectedObject> Selection, ObjectPlan Plan, ControllerHosts Hosts, StorageFormats Formats,
+    IReadOnlyList<StoredObject> Rewrites, IReadOnlyList<string> Gaps, IReadOnlyList<ObjectKey> LeftByOther)
+{
+    public bool Writes => Plan.Creations.Count > 0;
+
+    /// <summary>Whether this run ends a restore, which may be an interrupted one.</summary>
+    public bool Finishes => LeftByOther.Count == 0 && (Writes || Hosts.IsAnyStopped || Hosts.Record is not null);
+
+    /// <summary>The objects of the interrupted restore for which the controller managers are stopped.</summary>
+    public IReadOnlyList<SelectedObject> PlannedEarlier => Hosts is { IsAnyStopped: true, Record: { } record } ? record.Objects : [];
+}
+
+/// <summary>The actions of <see cref="RestoreObjectsProcedure"/>.</summary>
+internal sealed class ObjectRestore(ClusterContext context, ClusterObjects cluster, ApiServerClient apiServers, ObjectRestoreState state)
+{
+    private readonly ObjectRewriter _rewriter = new(context, cluster, apiServers, state.Formats, state.Rewrites);
+
+    public ControllerManagers Controllers { get; } = new(context, cluster, apiServers, state.Hosts);
+
+    public ObjectWriter Writer => field ??= new(context, cluster, state.Plan, ReadBackAsync)
+    {
+        ToRewrite = state.Rewrites.Select(item => item.Key).ToHashSet(),
+        PlannedEarlier = state.PlannedEarlier.Select(item => item.Key).ToHashSet(),
+    };
+
+    private string StatusCommand => CommandText.WithStaging(context.Topology, context.StagingPath, "Get-EtcdCluster");
+
+    public Task StopAsync(string snapshotPath)
+    {
+        HashSet<string> keys = [.. state.Plan.Creations.Select(item => item.Key.Text), .. Writer.PlannedEarlier];
+        var own = new ObjectRestoreRecord(snapshotPath, context.Run.Identity.Owner)
+        {
+            Objects = [.. state.Selection.Where(item => keys.Contains(item.Key))],
+        };
+        return Controllers.StopAsync(state.Finishes ? own : state.Hosts.Record!);
+    }
+
+    public async Task BeginWritesAsync(CancellationToken cancellationToken)
+        => await Writer.BeginAsync(await Controllers.FenceAsync(cancellationToken), cancellationToken);
+
+    /// <exception cref="EtcdClusterException"><c>ObjectNotRestored</c>.</exception>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (Writer.MissingDependents() is [_, ..] missing)
+        {
+            string problems = ObjectText.Problems(missing.Select(key => (Writer.OutcomeOf(key.Text).Reason, (ObjectKey?)key)));
+            throw new EtcdClusterException(EtcdError.ObjectNotRestored, new TextBlock(problems)) { Subject = context.Topology };
+        }
+
+        await Controllers.StartAsync();
+        await ContinueAfterErrorAsync(Controllers.RequireRunningAsync(cancellationToken));
+    }
+
+    public async Task VerifyAsync(CancellationToken cancellationToken)
+    {
+        if (state.Finishes && Controllers.Sessions.Count > 0)
+        {
+            await ContinueAfterErrorAsync(Controllers.AwaitGarbageCollectorAsync(cancellationToken));
+        }
+        else
+        {
+            context.Events.Warning("The garbage collector has not examined the objects, because this command did not stop "
+                + "kube-controller-manager and does not start it. Compare the snapshot again once it runs.");
+        }
+
+        await Writer.VerifyAsync(cancellationToken);
+    }
+
+    public Task RewriteAsync(CancellationToken cancellationToken) => _rewriter.RewriteAsync(Writer.MayExist, cancellationToken);
+
+    /// <summary>Starts the controller managers after a failure or Ctrl+C, unless they would then do harm.</summary>
+    public async Task AbortAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (state.Finishes && Writer.MissingDependents().Count == 0)
+            {
+                await Controllers.StartAsync();
+                await Controllers.EndAsync();
+            }
+        }
+        finally
+        {
+            await ReportAsync(cancellationToken);
+        }
+    }
+
+    public Task ReportAsync(CancellationToken cancellationToken)
+    {
+        foreach (ObjectKey key in state.Selection.Select(item => ObjectKey.Parse(item.Key)!))
+        {
+            ObjectOutcome outcome = Writer.OutcomeOf(key.Text);
+            context.Events.Detail(new EtcdObjectRestore
+            {
+                State = outcome.State,
+                ResourceType = key.ResourceType,
+                Namespace = key.Namespace,
+                Name = key.Name,
+                Key = key.Text,
+                Reason = outcome.Reason,
+            });
+        }
+
+        // A script does not see the plan, so the gaps are repeated.
+        string?[] warnings = [.. state.Gaps, _rewriter.Warning(Writer.MayExist), StoppedWarning()];
+        foreach (string warning in warnings.OfType<string>())
+        {
+            context.Events.Warning(warning);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private string? StoppedWarning()
+    {
+        string missing = ObjectText.List(state.LeftByOther.Concat(Writer.MissingDependents()));
+        string reason = missing.Length > 0 ? $"It stays stopped until these objects are restored: {missing}." : "Its start has failed.";
+        return !Controllers.MayBeStopped ? null
+            : $"kube-controller-manager is stopped, so Kubernetes creates no Pods. {reason} "
+                + $"To resume or abandon the restore, run: {StatusCommand}";
+    }
+
+    private Task<string?> ReadBackAsync(StoredObject item, long revision, CancellationToken cancellationToken)
+        => apiServers.ReadBackAsync(state.Formats.TypeOf(item), item.Key, revision, cancellationToken);
+
+    // A controller manager that does not work must not leave the objects with a retired encryption key.
+    private async Task ContinueAfterErrorAsync(Task wait)
+    {
+        try
+        {
+            await wait;
+        }
+        catch (EtcdHaException e)
+        {
+            context.Events.Incomplete(e);
+        }
+    }
+}
