@@ -156,7 +156,7 @@ try {
 
     Write-Host '3. Check the health with Test-EtcdClusterHealth'
     Wait-EtcdHealthy
-    $health = $topology | Test-EtcdClusterHealth -StagingPath $staging 6>$null
+    $health = $topology | Test-EtcdClusterHealth -StagingPath $staging -ErrorAction Ignore 6>$null
     Write-Host ($health | Out-String)
 
     $stopped = ($health | Where-Object { -not $_.IsLeader } | Select-Object -Last 1).Member.Name
@@ -164,7 +164,7 @@ try {
     Stop-EtcdProcess $processes[$stopped]
     $processes.Remove($stopped)
     Wait-EtcdHealthy
-    $health = $topology | Test-EtcdClusterHealth -StagingPath $staging 6>$null
+    $health = $topology | Test-EtcdClusterHealth -StagingPath $staging -ErrorAction Ignore 6>$null
     Write-Host ($health | Out-String)
     if ("$($health.Where({ -not $_.Healthy }).Member)" -ne $stopped) { throw "Only $stopped should be unhealthy." }
     Write-Host 'Two of three members are a quorum, so the cluster is still available.'

@@ -29,11 +29,15 @@ $ErrorActionPreference = 'Stop'
 if (-not (Get-Command Import-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
 $topology = Import-EtcdTopology -Path $TopologyPath
 
-$health = $topology | Test-EtcdClusterHealth -StagingPath $StagingPath
+$health = $topology | Test-EtcdClusterHealth -StagingPath $StagingPath -ErrorAction Ignore
 $health | Out-Host
 
 $limit = [DateTimeOffset]::UtcNow.AddDays($DaysLeft)
-$expiring = $topology | Test-EtcdMemberFiles -StagingPath $StagingPath | Where-Object { $_.NotAfter -and $_.NotAfter -lt $limit }
+$files = $topology | Test-EtcdMemberFiles -StagingPath $StagingPath -ErrorAction SilentlyContinue -ErrorVariable problems
+
+# Of a file, only the expiry matters here. A host that cannot be read is still an error.
+$problems | Where-Object FullyQualifiedErrorId -NotLike 'TestFailed,*' | ForEach-Object { throw $_ }
+$expiring = $files | Where-Object { $_.NotAfter -and $_.NotAfter -lt $limit }
 $expiring | Out-Host
 
 if ($expiring -or ($health | Where-Object { -not $_.Healthy })) { exit 1 }

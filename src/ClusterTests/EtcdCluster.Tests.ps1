@@ -11,11 +11,15 @@ The staging folder of the cluster. Default: etcd-staging next to the topology fi
 
 .PARAMETER DaysLeft
 The minimum number of days for which every certificate must remain valid.
+
+.PARAMETER AllowRestart
+Also runs the tests that repeat the installation and restart every member.
 #>
 param(
     [Parameter(Mandatory)] $Topology,
     [string] $StagingPath,
-    [int] $DaysLeft = 30
+    [int] $DaysLeft = 30,
+    [switch] $AllowRestart
 )
 
 BeforeDiscovery {
@@ -28,8 +32,8 @@ BeforeAll {
     . $PSScriptRoot/BeEtcdConformant.ps1
     $staging = if ($StagingPath) { @{ StagingPath = $StagingPath } } else { @{} }
     $quorum = (Get-EtcdCluster $Topology @staging).Quorum
-    $health = Test-EtcdClusterHealth $Topology @staging -WarningAction SilentlyContinue
-    $files = Test-EtcdMemberFiles $Topology @staging
+    $health = Test-EtcdClusterHealth $Topology @staging -WarningAction SilentlyContinue -ErrorAction Ignore
+    $files = Test-EtcdMemberFiles $Topology @staging -ErrorAction Ignore
 }
 
 Describe 'The cluster' -Tag ReadOnly {
@@ -67,7 +71,12 @@ Describe 'Member <_>' -Tag ReadOnly -ForEach $members {
     }
 }
 
-Describe 'Maintenance' -Tag Changing {
+Describe 'Maintenance' -Tag Changing -Skip:(-not $AllowRestart) {
+    BeforeAll {
+        $health.Passed | Should -Not -Contain $false -Because 'only a healthy cluster may be restarted'
+        Compare-EtcdCluster $Topology @staging -ErrorAction Stop | Should -BeNullOrEmpty -Because 'the installation must change nothing'
+    }
+
     It 'changes nothing when the installation is repeated' {
         (Install-EtcdCluster $Topology @staging -Confirm:$false 6>$null).Outcome | Should -Be 'Unchanged'
     }

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A snapshot file and its contents. A value that could not be read because the file is damaged is null.</summary>
-public sealed record EtcdSnapshot : ICompactJson
+public sealed record EtcdSnapshot : ICompactJson, IEtcdTestResult
 {
     /// <summary>The absolute path of the file.</summary>
     public required string Path { get; init; }
@@ -92,6 +92,12 @@ public sealed record EtcdSnapshot : ICompactJson
 
     /// <summary>The result of starting a temporary etcd from the snapshot; null if this test was not run.</summary>
     public EtcdSnapshotBoot? Boot { get; init; }
+
+    /// <summary>Whether the checksum is verified, and neither a comparison with the cluster nor a boot test has failed.</summary>
+    public bool Passed => Integrity == EtcdSnapshotIntegrity.Verified && HashCheck != EtcdSnapshotHashCheck.Mismatch
+        && !HasBootFailed && Boot is not { HasSameData: false };
+
+    internal bool HasBootFailed { get; init; }
 
     /// <summary>Returns the path and the result of the integrity check.</summary>
     public override string ToString() => $"{Path}: {Integrity}";

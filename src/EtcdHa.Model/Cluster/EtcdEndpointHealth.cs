@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The health of one endpoint, as <c>etcdctl endpoint health</c> and <c>endpoint status</c> report it.</summary>
-public sealed record EtcdEndpointHealth : ICompactJson
+public sealed record EtcdEndpointHealth : ICompactJson, IEtcdTestResult
 {
     /// <summary>The client URL, such as <c>https://10.0.0.6:2379</c>.</summary>
     public required string Endpoint { get; init; }
@@ -138,6 +138,9 @@ public sealed record EtcdEndpointHealth : ICompactJson
 
     /// <summary>Whether the member refused the client certificate.</summary>
     internal bool IsClientRefused { get; init; }
+
+    /// <summary>Whether the endpoint is healthy.</summary>
+    public bool Passed => Healthy;
 
     /// <summary>Returns the endpoint followed by <c>healthy</c> or the error.</summary>
     public override string ToString() => $"{Endpoint}: {(Healthy ? "healthy" : Error)}";

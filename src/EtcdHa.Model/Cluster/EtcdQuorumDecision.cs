@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The quorum guard's decision on an action, with the member counts behind it.</summary>
-public sealed record EtcdQuorumDecision : ICompactJson
+public sealed record EtcdQuorumDecision : ICompactJson, IEtcdTestResult
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
@@ -46,6 +46,9 @@ public sealed record EtcdQuorumDecision : ICompactJson
 
     /// <summary>Whether the action may run now.</summary>
     public bool IsAllowed => Verdict == EtcdQuorumVerdict.Allow;
+
+    /// <summary>Whether the action is safe now.</summary>
+    public bool Passed => IsAllowed;
 
     /// <summary>Returns the verdict and its explanation.</summary>
     public override string ToString() => $"{Verdict}: {Text}";

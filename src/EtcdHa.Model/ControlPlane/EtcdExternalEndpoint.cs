@@ -4,7 +4,7 @@ namespace EtcdHa;
 /// An etcd endpoint in a control plane's configuration, or a member that is missing from it. This type has no <c>Member</c> property, so
 /// piping it to another cmdlet selects the whole cluster.
 /// </summary>
-public sealed record EtcdExternalEndpoint : ICompactJson
+public sealed record EtcdExternalEndpoint : ICompactJson, IEtcdTestResult
 {
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
@@ -23,6 +23,9 @@ public sealed record EtcdExternalEndpoint : ICompactJson
 
     /// <summary>The result of comparing the endpoint with the topology.</summary>
     public EtcdExternalState State { get; init; }
+
+    /// <summary>Whether the state is Ok.</summary>
+    public bool Passed => State == EtcdExternalState.Ok;
 
     /// <summary>Returns the endpoint and its state.</summary>
     public override string ToString() => $"{Endpoint}: {State}";

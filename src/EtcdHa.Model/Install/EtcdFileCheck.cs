@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The result of checking one file or directory on a host against the kubeadm guide's list.</summary>
-public sealed record EtcdFileCheck : EtcdMemberResult
+public sealed record EtcdFileCheck : EtcdMemberResult, IEtcdTestResult
 {
     /// <summary>The SSH target of the host.</summary>
     public required string HostName { get; init; }

@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The result of one preflight check on one host.</summary>
-public sealed record EtcdHostCheck : EtcdMemberResult
+public sealed record EtcdHostCheck : EtcdMemberResult, IEtcdTestResult
 {
     /// <summary>The SSH target (user@host) of the host that was checked.</summary>
     public required string HostName { get; init; }
@@ -37,6 +37,9 @@ public sealed record EtcdHostCheck : EtcdMemberResult
 
     /// <summary>The ID of the error that the installation would fail with, as documented in about_EtcdHa_Errors; null if none.</summary>
     public string? ErrorId { get; init; }
+
+    /// <summary>False for an error that the installation does not fix by itself.</summary>
+    public bool Passed => Severity != EtcdCheckSeverity.Error || IsFixedByInstall;
 
     /// <summary>Returns the severity, member name, check and finding.</summary>
     public override string ToString() => $"{Severity}: {Member}: {Check}: {Finding}";

@@ -14,6 +14,9 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Whether the operator has pressed Ctrl+C.</summary>
     private protected bool IsInterrupted => _stop.IsCancellationRequested;
 
+    /// <summary>Null unless this is a Test- cmdlet, which sets it before its first input.</summary>
+    private protected TestVerdict? Verdict { get; set; }
+
     /// <summary>How long to wait after Ctrl+C for work that must undo a change first; null if there is no such change.</summary>
     private protected virtual TimeSpan? UndoTimeout => null;
 
@@ -21,7 +24,11 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     protected override void ProcessRecord() => Run(ProcessRecordAsync);
 
     /// <summary>Runs <c>EndProcessingAsync</c>.</summary>
-    protected override void EndProcessing() => Run(EndProcessingAsync);
+    protected override void EndProcessing() => Run(async (pipeline, cancellationToken) =>
+    {
+        await EndProcessingAsync(pipeline, cancellationToken);
+        Verdict?.WriteTo(pipeline);
+    });
 
     /// <summary>Cancels the work without waiting for it. PowerShell calls this method on another thread after Ctrl+C.</summary>
     protected override void StopProcessing()
@@ -50,7 +57,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     private protected virtual Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Returns true if the cmdlet keeps an output object, to write it later. Called on any thread.</summary>
-    private protected virtual bool TryHold(object? output) => false;
+    private protected virtual bool TryHold(object? output) => Verdict?.TryHold(output) == true;
 
     private void Run(Func<IPipeline, CancellationToken, Task> work)
         => new PipelinePump(this, TryHold, _work, _stop.Token) { UndoTimeout = () => UndoTimeout }.Run(work);

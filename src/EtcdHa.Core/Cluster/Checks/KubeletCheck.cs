@@ -28,7 +28,9 @@ internal sealed class KubeletCheck : IHostCheck
         }
 
         bool isConfigured = subject.Kind != HostKind.Dedicated || answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File;
-        return [OfUnit(unit, isConfigured), OfVersion(facts.Version!, subject.Topology.KubernetesVersion)];
+        CheckResult running = OfUnit(unit, isConfigured);
+        running = running with { IsFixedByInstall = running.Severity == EtcdCheckSeverity.Error && subject.Kind == HostKind.Dedicated };
+        return [running, OfVersion(facts.Version!, subject.Topology.KubernetesVersion)];
     }
 
     // A kubelet that was just installed from a package has no configuration, so it is normal for it to crash-loop.
@@ -47,10 +49,9 @@ internal sealed class KubeletCheck : IHostCheck
                 "Run Install-EtcdKubeletService to configure and start the kubelet.");
         }
 
-        CheckResult error = Error(
+        return Error(
             EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
             "Read the kubelet's log with Get-EtcdLog, or run Install-EtcdKubeletService to restart it and see why it exits.");
-        return error with { IsFixedByInstall = true };
     }
 
     public static CheckResult OfVersion(string version, string desired)

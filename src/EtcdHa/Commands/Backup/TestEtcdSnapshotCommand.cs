@@ -32,6 +32,8 @@ namespace EtcdHa.Commands;
 /// compaction removes. Keys outside /registry are grouped by their first path segment. No values and no object names are shown.</para>
 /// <para>Use Format-List to see all details of a snapshot, such as its members, alarms and versions. The details include the hashes that
 /// "etcdctl snapshot status" and "etcdctl endpoint hashkv" report.</para>
+/// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
+/// cmdlet returns one Boolean instead of both.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
@@ -46,7 +48,8 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Test that etcd starts from the newest backup</summary>
-/// <code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</code>
+/// <code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot -ErrorAction Continue |
+/// Select-Object -ExpandProperty Boot</code>
 /// <para>The HasSameData property is true if the temporary etcd returned the same data as the snapshot file contains.</para>
 /// </example>
 /// <example>
@@ -73,7 +76,6 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 
     private readonly List<string> _files = [];
     private string _staging = "";
-    private bool _isVerified = true;
 
     /// <summary>The paths of the snapshot files. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByPath)]
@@ -147,6 +149,9 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     private bool Boots => Boot || BootMember is not null;
 
     /// <inheritdoc/>
+    protected override void BeginProcessing() => Verdict = new(Quiet);
+
+    /// <inheritdoc/>
     protected override void ProcessRecord()
     {
         this.RequireValid(Topology);
@@ -155,7 +160,10 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         {
             int before = _files.Count;
             this.Attempt(path, () => _files.AddRange(FilePaths.Existing(this, path, literal)));
-            _isVerified &= _files.Count > before;
+            if (_files.Count == before)
+            {
+                Verdict!.MarkIncomplete();
+            }
         }
     }
 
@@ -216,11 +224,6 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 
             await TestAsync(pipeline, Compare, Boots ? StartAsync : null, cancellationToken);
         }
-
-        if (Quiet)
-        {
-            pipeline.WriteObject(_isVerified);
-        }
     }
 
     private async Task TestAsync(
@@ -229,29 +232,29 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     {
         foreach (string path in _files)
         {
-            bool isVerified = false;
+            bool isChecked = false;
             await pipeline.AttemptAsync(path, async () =>
             {
                 EtcdSnapshot snapshot = await compare(SnapshotVerifier.Read(path, cancellationToken));
                 if (boot is not null && snapshot.Integrity != EtcdSnapshotIntegrity.Invalid)
                 {
                     // If the temporary etcd does not start, still return the results of the other checks.
-                    await pipeline.AttemptAsync(path, async () => snapshot = snapshot with { Boot = await boot(snapshot) });
+                    EtcdSnapshot read = snapshot;
+                    snapshot = read with { HasBootFailed = true };
+                    await pipeline.AttemptAsync(path, async () => snapshot = read with { Boot = await boot(read) });
                 }
 
-                isVerified = snapshot is { Integrity: EtcdSnapshotIntegrity.Verified, HashCheck: not EtcdSnapshotHashCheck.Mismatch }
-                    && (boot is null || snapshot.Boot is { HasSameData: true });
-                if (!Quiet)
-                {
-                    pipeline.WriteObject(snapshot);
-                }
-
+                isChecked = boot is null || snapshot.Boot is not null;
+                pipeline.WriteObject(snapshot);
                 if (Explain(snapshot.HashCheck) is { } explained)
                 {
                     pipeline.WriteWarning($"{path}: {explained}");
                 }
             });
-            _isVerified &= isVerified;
+            if (!isChecked)
+            {
+                Verdict!.MarkIncomplete();
+            }
         }
     }
 

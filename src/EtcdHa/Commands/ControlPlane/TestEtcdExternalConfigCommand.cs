@@ -22,11 +22,13 @@ namespace EtcdHa.Commands;
 /// <para>To get the kubeadm configuration, the cmdlet runs kubectl on one of these hosts and reads the kubeadm-config ConfigMap. To read
 /// the configuration from a file instead, use -KubeadmConfigPath.</para>
 /// <para>To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</para>
+/// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
+/// cmdlet returns one Boolean instead of both.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>
 /// <summary>Find missing or outdated endpoints</summary>
-/// <code>Test-EtcdExternalConfig ./etcd.yaml | Where-Object State -NE Ok</code>
+/// <code>Test-EtcdExternalConfig ./etcd.yaml -ErrorAction Continue | Where-Object State -NE Ok</code>
 /// <para>Returns only the endpoints that have a problem.</para>
 /// </example>
 /// <example>
@@ -76,13 +78,16 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
     private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
 
     private protected override void Begin()
-        => this.Require(KubeadmConfigPath, () => _kubeadmConfig = FilePaths.NewOrNull(this, KubeadmConfigPath));
+    {
+        Verdict = new(Quiet);
+        this.Require(KubeadmConfigPath, () => _kubeadmConfig = FilePaths.NewOrNull(this, KubeadmConfigPath));
+    }
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyFiles.LoadKubeadmConfig(_kubeadmConfig);
         EtcdTopology topology = cluster.Topology;
-        int validHosts = 0;
+        int inspectedHosts = 0;
         int kubeadmInspected = 0;
         await HostFanOut.RunAsync(
             cluster.Pipeline,
@@ -105,15 +110,8 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
                 }
 
                 rows = [.. rows.Where(r => r.EndpointMember is null || cluster.Members.Contains(r.EndpointMember))];
-                if (rows.All(r => r.State == EtcdExternalState.Ok))
-                {
-                    Interlocked.Increment(ref validHosts);
-                }
-
-                if (!Quiet)
-                {
-                    output.WriteAll(rows);
-                }
+                Interlocked.Increment(ref inspectedHosts);
+                output.WriteAll(rows);
             },
             cancellationToken);
         if (kubeadmInspected == 0)
@@ -122,8 +120,9 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
                 "No host could read the kubeadm configuration with kubectl. Use -KubeadmConfigPath to check a file instead.");
         }
 
-        cluster.HasPassed = validHosts == topology.ControlPlaneHosts().Count;
+        if (inspectedHosts < topology.ControlPlaneHosts().Count)
+        {
+            Verdict!.MarkIncomplete();
+        }
     }
-
-    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 }

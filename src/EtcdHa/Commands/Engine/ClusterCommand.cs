@@ -22,7 +22,6 @@ public abstract class ClusterCommand : MemberCommand
     private SshTargetResolver? _targets;
     private SshConnectionLease? _connections;
     private FleetOptions? _options;
-    private int _failedTests;
 
     /// <summary>
     /// The topology, the path of a topology file, or the result of an earlier command that contains the topology. The default is the file
@@ -151,8 +150,10 @@ public abstract class ClusterCommand : MemberCommand
                select new FleetCluster(topology, [.. topology.Members.Where(chosen.Contains).Union(chosen)], chosen.Key.StagingPath),
         ];
         var fleet = new Fleet(pipeline, Activity, Options, Connections, Targets);
-        int incomplete = await fleet.RunAsync(clusters, ProcessClusterAsync, cancellationToken);
-        WriteFinalResult(pipeline, incomplete + _failedTests == 0);
+        if (await fleet.RunAsync(clusters, ProcessClusterAsync, cancellationToken) > 0)
+        {
+            Verdict?.MarkIncomplete();
+        }
     }
 
     private async Task ProcessClusterAsync(
@@ -173,11 +174,6 @@ public abstract class ClusterCommand : MemberCommand
                 _unfinished.TryRemove(cluster, out _);
             }
         }
-
-        if (!work.HasPassed)
-        {
-            Interlocked.Increment(ref _failedTests);
-        }
     }
 
     /// <summary>Runs on the pipeline thread after Ctrl+C, when only the host can still show text.</summary>
@@ -194,8 +190,8 @@ public abstract class ClusterCommand : MemberCommand
     }
 
     /// <summary>
-    /// Opens a session to the host of each selected member in parallel. A host that fails gets a non-terminating error, and the cluster
-    /// has then not passed.
+    /// Opens a session to the host of each selected member in parallel. A host that fails gets a non-terminating error, and a test
+    /// then does not pass.
     /// </summary>
     private protected async Task ForEachHostAsync(
         ClusterWork cluster, Func<EtcdMember, HostSession, HostOutput, CancellationToken, Task> work, CancellationToken cancellationToken)
@@ -232,7 +228,10 @@ public abstract class ClusterCommand : MemberCommand
                 Interlocked.Increment(ref succeeded);
             },
             cancellationToken);
-        cluster.HasPassed &= succeeded == cluster.Members.Count;
+        if (succeeded < cluster.Members.Count)
+        {
+            Verdict?.MarkIncomplete();
+        }
     }
 
     /// <summary>Processes one cluster. Runs on the thread pool, for several clusters at the same time.</summary>

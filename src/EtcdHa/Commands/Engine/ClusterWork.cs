@@ -53,9 +53,6 @@ internal sealed class ClusterWork(
 
     public EtcdRoute Route => field ??= new(OptionalConnector, targets) { Silent = _silent.Ports, FellBack = NoteRoute };
 
-    /// <summary>Whether the cluster passed the cmdlet's test. A cmdlet with -Quiet sets this property.</summary>
-    public bool HasPassed { get; set; } = true;
-
     /// <summary>The description of the last phase that began to change the cluster; null before the first.</summary>
     public string? LastPhase { get; private set; }
 

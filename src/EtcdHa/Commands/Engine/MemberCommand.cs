@@ -25,6 +25,7 @@ public abstract class MemberCommand : AsyncCmdlet
     private readonly HashSet<(EtcdTopology, string, EtcdMember?)> _seen = [];
     private readonly List<KnownTopology> _known = [];
     private readonly List<EtcdFailedMember> _failedEarlier = [];
+    private readonly HashSet<(string Cluster, string Members)> _failedHostTests = [];
     private RunIdentity? _run;
     private MemberResults? _held;
     private bool _namesMembers;
@@ -101,6 +102,10 @@ public abstract class MemberCommand : AsyncCmdlet
 
     private protected RunIdentity ThisRun => _run ?? throw new InvalidOperationException("The cmdlet has received no input.");
 
+    // After a failed test, the operator may still test the hosts again, and read their logs or their status.
+    private bool NeedsPassedHostTest
+        => this is not TestEtcdHostCommand && MyInvocation.MyCommand is not CmdletInfo { Verb: VerbsCommon.Get };
+
     /// <summary>The target that -WhatIf and -Confirm show.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
         IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({new StagingFolder(work.StagingPath).MemberFolder(work.Member)})";
@@ -118,23 +123,11 @@ public abstract class MemberCommand : AsyncCmdlet
     {
     }
 
-    /// <summary>Returns the one object that a test writes with -Quiet; null to write nothing.</summary>
-    /// <param name="hasSucceeded">Whether the cmdlet had members to process, and none of them has failed or dropped out.</param>
-    private protected virtual object? FinalResult(bool hasSucceeded) => null;
-
-    private protected void WriteFinalResult(IPipeline pipeline, bool hasSucceeded)
-    {
-        if (FinalResult(hasSucceeded && FailedEarlier.Count == 0) is { } result)
-        {
-            pipeline.WriteObject(result);
-        }
-    }
-
     private protected sealed override bool TryHold(object? output)
     {
         if (_held is not { } held || output is not EtcdMemberResult result)
         {
-            return false;
+            return base.TryHold(output);
         }
 
         held.Add(result);
@@ -171,6 +164,12 @@ public abstract class MemberCommand : AsyncCmdlet
     {
         _run ??= MyInvocation.ToRun();
         TopologyTransformationAttribute.RequireValid(Topology);
+        if (NeedsPassedHostTest && FailedHostTests.Of(Topology) is { } failed)
+        {
+            _failedHostTests.Add(($"{Topology}", failed));
+            return;
+        }
+
         if (!_namesMembers && FailedMembers is not null)
         {
             _failedEarlier.AddRange(FailedMembers);
@@ -231,9 +230,14 @@ public abstract class MemberCommand : AsyncCmdlet
 
     private protected sealed override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
+        foreach ((string cluster, string members) in _failedHostTests)
+        {
+            Verdict?.MarkIncomplete();
+            pipeline.WriteError(ErrorRecords.From(new EtcdClusterException(EtcdError.ClusterFailedHostTest, cluster, members), null));
+        }
+
         if (_work.Count == 0)
         {
-            WriteFinalResult(pipeline, hasSucceeded: false);
             return;
         }
 
@@ -245,6 +249,7 @@ public abstract class MemberCommand : AsyncCmdlet
         ];
         foreach (IGrouping<string, EtcdFailedMember> failed in FailedEarlier.GroupBy(member => member.Command))
         {
+            Verdict?.MarkIncomplete();
             pipeline.WriteWarning($"{ThisRun.Command} skips {string.Join(", ", failed)}, where {failed.Key} failed.");
         }
 

@@ -15,12 +15,14 @@ namespace EtcdHa.Commands;
 /// <para>The certificates directory must contain only the expected files. In particular, it must not contain the CA's private key unless
 /// the host is meant to have that key. The cmdlet also compares the files on the hosts with their copies in the staging folder. It does not
 /// download any private key.</para>
+/// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
+/// cmdlet returns one Boolean instead of both.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <parameter name="Member">The members whose files on their hosts are checked.</parameter>
 /// <example>
 /// <summary>Find files that have a problem</summary>
-/// <code>Test-EtcdMemberFiles ./etcd.yaml -StagingPath ./etcd-staging | Where-Object { -not $_.Passed }</code>
+/// <code>Test-EtcdMemberFiles ./etcd.yaml -ErrorAction Continue | Where-Object { -not $_.Passed }</code>
 /// <para>Returns only the files that failed a check.</para>
 /// </example>
 /// <example>
@@ -48,8 +50,13 @@ public sealed class TestEtcdMemberFilesCommand : ClusterCommand
     private protected override bool IsGuideStep => true;
     private protected override bool RefusesEdits => true;
 
-    // Without this check, a mistyped path would silently skip the comparison with the staging folder.
-    private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
+    private protected override void Begin()
+    {
+        Verdict = new(Quiet);
+
+        // Without this check, a mistyped path would silently skip the comparison with the staging folder.
+        this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
+    }
 
     private protected override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken) => ForEachHostAsync(
         cluster,
@@ -59,17 +66,7 @@ public sealed class TestEtcdMemberFilesCommand : ClusterCommand
             ExpectedFiles expected = StagedMember.Expect(cluster.StagingPath, cluster.Topology, member);
             IReadOnlyList<CheckedFile> files =
                 await session.QueryAsync(MemberFilesChecker.Query(target, expected, DateTimeOffset.UtcNow, isStrict: true), token);
-            if (files.Any(file => !file.Row.Passed))
-            {
-                cluster.HasPassed = false;
-            }
-
-            if (!Quiet)
-            {
-                output.WriteAll(files.Select(file => file.Row));
-            }
+            output.WriteAll(files.Select(file => file.Row));
         },
         cancellationToken);
-
-    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 }

@@ -27,24 +27,27 @@ namespace EtcdHa.Commands;
 /// seconds. The cmdlet also tests whether this computer can reach each client port, directly or through an SSH tunnel.</para>
 /// <para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest
 /// folder. The cmdlet does not pull images, install software or change any configuration.</para>
-/// <para>All hosts of one cluster are checked at the same time.</para>
+/// <para>If any host fails, the later cmdlets of the pipeline skip its whole cluster, whatever the error preference. Warnings do not
+/// fail, and neither does a problem that the installation fixes.</para>
+/// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
+/// cmdlet returns one Boolean instead of both.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <parameter name="Member">The members whose hosts are checked.</parameter>
 /// <example>
 /// <summary>Find problems before an installation</summary>
-/// <code>Test-EtcdHost ./etcd.yaml | Where-Object { $_.Severity -ge 'Warning' }</code>
+/// <code>Test-EtcdHost ./etcd.yaml -ErrorAction Ignore | Where-Object { $_.Severity -ge 'Warning' }</code>
 /// <para>Returns only warnings and errors.</para>
 /// </example>
 /// <example>
 /// <summary>Continue only if all hosts pass</summary>
 /// <code>if (-not (Test-EtcdHost ./etcd.yaml -Quiet)) { exit 1 }</code>
-/// <para>With -Quiet, the cmdlet returns $true if no check found an error. Warnings do not affect the result.</para>
+/// <para>With -Quiet, the cmdlet returns $true if every check passes. Warnings do not affect the result.</para>
 /// </example>
 /// <example>
 /// <summary>Measure the disk latency</summary>
-/// <code>Test-EtcdHost ./etcd.yaml -Detailed | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member):
-/// $($_.Value.TotalMilliseconds) ms" }</code>
+/// <code>Test-EtcdHost ./etcd.yaml -Detailed -ErrorAction Ignore | Where-Object { $_.Check -eq 'DiskLatency' } |
+/// ForEach-Object { "$($_.Member): $($_.Value.TotalMilliseconds) ms" }</code>
 /// <para>Shows the 99th percentile latency of small synchronous writes. The latency is measured on the file system that holds each member's
 /// data directory.</para>
 /// </example>
@@ -81,16 +84,16 @@ public sealed class TestEtcdHostCommand : ClusterCommand
     [Parameter(ParameterSetName = RowsSet)]
     public SwitchParameter Detailed { get; set; }
 
-    /// <summary>Returns a single Boolean instead of the individual check results. The value is $true if no check found an error.</summary>
+    /// <summary>Returns a single Boolean instead of the individual check results. The value is $true if every check passes.</summary>
     [Parameter(Mandatory = true, ParameterSetName = QuietSet)]
     public SwitchParameter Quiet { get; set; }
 
     private protected override string Activity => "Inspecting hosts";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
+    private protected override void Begin() => Verdict = new(Quiet);
 
-    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
+    private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
@@ -113,10 +116,8 @@ public sealed class TestEtcdHostCommand : ClusterCommand
         IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
             topology, [.. hosts.Select(host => host with { Route = cluster.Route })], new(Generator, StaleData, SkipDiskLatency),
             TimeProvider.System, text => events.Progress(null, text), cancellationToken);
-        cluster.HasPassed = rows.All(row => row.Severity != EtcdCheckSeverity.Error);
-        if (!Quiet)
-        {
-            cluster.Pipeline.WriteObjects(Detailed ? PreflightSummary.Detailed(rows) : PreflightSummary.Of(rows));
-        }
+        EtcdTopology tested = FailedHostTests.Mark(topology, rows);
+        rows = [.. rows.Select(row => row with { Topology = tested, StagingPath = cluster.StagingPath })];
+        cluster.Pipeline.WriteObjects(Detailed ? PreflightSummary.Detailed(rows) : PreflightSummary.Of(rows));
     }
 }

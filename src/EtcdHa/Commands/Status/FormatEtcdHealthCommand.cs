@@ -20,18 +20,20 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>Print the health in the format of etcdctl cluster-health</summary>
-/// <code>Test-EtcdClusterHealth ./etcd.yaml | Format-EtcdHealth -Style V2</code>
+/// <code>Test-EtcdClusterHealth ./etcd.yaml -ErrorAction Ignore | Format-EtcdHealth -Style V2</code>
 /// <para>Prints one line for each member. If all members are healthy, the last line is "cluster is healthy".</para>
 /// </example>
 /// <example>
 /// <summary>Exit a script with the exit code of etcdctl</summary>
-/// <code>$health = Test-EtcdClusterHealth ./etcd.yaml | Format-EtcdHealth; $health.Lines; exit $health.ExitCode</code>
+/// <code>$health = Test-EtcdClusterHealth ./etcd.yaml -ErrorAction Ignore | Format-EtcdHealth;
+/// $health.Lines; exit $health.ExitCode</code>
 /// <para>Prints the same text as "etcdctl endpoint health". The script exits with 0 if all endpoints are healthy, and with 1
 /// otherwise.</para>
 /// </example>
 /// <example>
 /// <summary>Produce JSON in the format of etcdctl</summary>
-/// <code>(Test-EtcdClusterHealth ./etcd.yaml | Format-EtcdHealth -Output Json).OutputLines | ConvertFrom-Json</code>
+/// <code>(Test-EtcdClusterHealth ./etcd.yaml -ErrorAction Ignore | Format-EtcdHealth -Output Json).OutputLines |
+/// ConvertFrom-Json</code>
 /// <para>Parses JSON that matches the output of "etcdctl endpoint health -w json".</para>
 /// </example>
 [Cmdlet(VerbsCommon.Format, "EtcdHealth")]

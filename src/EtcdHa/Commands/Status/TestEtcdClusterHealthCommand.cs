@@ -47,6 +47,8 @@ namespace EtcdHa.Commands;
 /// if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running.</para>
 /// <para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in
 /// the staging folder, and shows the next steps. It changes nothing else.</para>
+/// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
+/// cmdlet returns one Boolean instead of both.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <parameter name="Member">The members whose endpoints are checked.</parameter>
@@ -173,6 +175,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     protected override void BeginProcessing()
     {
         base.BeginProcessing();
+        Verdict = new(Quiet);
         _connections = RunspaceConnections.Take();
         _waits = Wait || MyInvocation.BoundParameters.ContainsKey(nameof(Timeout));
         this.Require(null, () =>
@@ -197,8 +200,6 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
     private protected override string? Effect => null;
     private protected override StagingUse Staging
         => CaPath is null || CertificatePath is null || KeyPath is null ? StagingUse.Needed : StagingUse.None;
-
-    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
@@ -327,27 +328,31 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
                 + "Run Get-EtcdCertificate to list all certificates, and Get-EtcdCluster for the command that renews them.");
         }
 
-        WriteFinalResult(pipeline, rows.All(row => row.Healthy));
-        if (!Quiet)
-        {
-            pipeline.WriteObjects(rows);
-        }
+        pipeline.WriteObjects(rows);
 
-        // The cause of a failed start is reported even with -Quiet, because $false alone would not help the operator.
+        // The cause of a failed start is a warning with -Quiet, because $false alone would not help the operator.
         var errors = new HostErrors(pipeline);
-        bool isExplained = false;
         foreach (EtcdEndpointHealth row in rows.Where(row => !row.Healthy))
         {
             StartWatch? watch = watches.GetValueOrDefault(row.Topology!);
-            if ((watch?.FailureOf(row.Member!) ?? watch?.CauseOf(row.Member!)) is { } failure)
+            if ((watch?.FailureOf(row.Member!) ?? watch?.CauseOf(row.Member!)) is not { } failure)
+            {
+                continue;
+            }
+
+            Verdict!.IsExplained = true;
+            if (Quiet)
+            {
+                pipeline.WriteWarning(failure.Message);
+            }
+            else
             {
                 errors.Write(failure, row.Member!, row.Member!.Name);
-                isExplained = true;
             }
         }
 
         bool hasWaitFailed = _waits && rows.Any(row => !row.Healthy);
-        if (!hasWaitFailed || Quiet || isExplained)
+        if (!hasWaitFailed || Quiet || Verdict!.IsExplained)
         {
             return;
         }
@@ -356,6 +361,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         EtcdHaException error = FailedEarlier.Count > 0
             ? new EtcdClusterException(EtcdError.MembersDroppedOut, string.Join(", ", FailedEarlier)) { Subject = rows[0].Topology }
             : new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology };
+        Verdict.IsExplained = true;
         pipeline.WriteError(ErrorRecords.From(error, null));
     }
 

@@ -12,6 +12,8 @@ namespace EtcdHa.Commands;
 /// that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</para>
 /// <para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each
 /// member separately. -Action Add does not accept -Member.</para>
+/// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
+/// cmdlet returns one Boolean instead of both.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <parameter name="Member" default="each member in turn">The members that would be down at the same time.</parameter>
@@ -22,7 +24,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Find out which members can be stopped</summary>
-/// <code>Test-EtcdQuorum ./etcd.yaml -Action Stop</code>
+/// <code>Test-EtcdQuorum ./etcd.yaml -Action Stop -ErrorAction Ignore</code>
 /// <para>Returns one row for each member.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdQuorum", DefaultParameterSetName = RowsSet)]
@@ -52,6 +54,7 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     private protected override void Begin()
     {
+        Verdict = new(Quiet);
         if (Action == EtcdQuorumAction.Add)
         {
             this.RefuseParameter(nameof(Member), "with -Action Add, because the new member is not in the topology yet");
@@ -64,14 +67,8 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
         Disruption[] disruptions = await Task.WhenAll(
             DisruptionsOf(cluster.Members).Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
         EtcdQuorumDecision[] decisions = [.. disruptions.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
-        cluster.HasPassed = decisions.All(d => d.IsAllowed);
-        if (!Quiet)
-        {
-            cluster.Pipeline.WriteObjects(decisions);
-        }
+        cluster.Pipeline.WriteObjects(decisions);
     }
-
-    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 
     private Disruption[] DisruptionsOf(IReadOnlyList<EtcdMember> members)
     {

@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using EtcdHa.Errors;
+
+namespace EtcdHa.Async;
+
+/// <summary>
+/// The contract of all Test- cmdlets. Failed checks give one non-terminating error after the results. With -Quiet, one Boolean replaces
+/// both.
+/// </summary>
+internal sealed class TestVerdict(bool isQuiet)
+{
+    private const int MaxListed = 10;
+
+    private readonly ConcurrentQueue<IEtcdTestResult> _failed = [];
+    private volatile bool _hasResults;
+    private volatile bool _isIncomplete;
+
+    /// <summary>Whether the cmdlet has written a more specific error for the failed checks.</summary>
+    public bool IsExplained { get; set; }
+
+    /// <summary>Records that something could not be checked. The caller reports why.</summary>
+    public void MarkIncomplete() => _isIncomplete = true;
+
+    /// <summary>Records an output object, and returns true if it must not be written. Called on any thread.</summary>
+    public bool TryHold(object? output)
+    {
+        if (output is not IEtcdTestResult result)
+        {
+            return false;
+        }
+
+        _hasResults = true;
+        if (!result.Passed)
+        {
+            _failed.Enqueue(result);
+        }
+
+        return isQuiet;
+    }
+
+    public void WriteTo(IPipeline pipeline)
+    {
+        if (isQuiet)
+        {
+            pipeline.WriteObject(_hasResults && !_isIncomplete && _failed.IsEmpty);
+        }
+        else if (!_failed.IsEmpty && !IsExplained)
+        {
+            pipeline.WriteError(ErrorRecords.From(Error([.. _failed]), null));
+        }
+    }
+
+    // In a pipeline, the operator does not see the results, so the error repeats the findings and their remedies.
+    private static EtcdClusterException Error(IEtcdTestResult[] failed)
+    {
+        (string Finding, string Remedy)[] listed = [.. failed.Take(MaxListed).Select(Describe)];
+        string findings = string.Concat(listed.Select(one => $"\n  {TerminalText.Line(one.Finding, TerminalText.MaxSentence)}"))
+            + (failed.Length > MaxListed ? $"\n  and {failed.Length - MaxListed} more" : "");
+        string remedies = string.Concat(listed.Select(one => one.Remedy).Except([""]).Select(remedy => $"\n{remedy}"));
+        return new(EtcdError.TestFailed, Plural.Of(failed.Length, "check"), new TextBlock(findings), new TextBlock(remedies))
+        {
+            Subject = failed,
+        };
+    }
+
+    private static (string Finding, string Remedy) Describe(IEtcdTestResult result) => result switch
+    {
+        EtcdHostCheck check => ($"{check.Member}: {check.Finding}", check.Remedy),
+        EtcdEndpointHealth health => ($"{health.Member}: {health.Error}", "Get-EtcdCluster shows the cause and the next steps."),
+        EtcdQuorumDecision decision => (decision.Text, decision.Remedy),
+        EtcdSnapshot { Findings.Count: > 0 } file => ($"{file.Path}: {string.Join("; ", file.Findings)}", ""),
+        EtcdSnapshot { HashCheck: EtcdSnapshotHashCheck.Mismatch } file => ($"{file.Path}: the data differs from the cluster's", ""),
+        EtcdSnapshot file => ($"{file.Path}: the boot test has failed", ""),
+        _ => ($"{result}", ""),
+    };
+}
