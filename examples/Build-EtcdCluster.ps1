@@ -13,6 +13,7 @@ The topology file. To create it, run New-EtcdTopology | Export-EtcdTopology.
 
 .PARAMETER StagingPath
 The folder on the workstation that stores the configurations, the certificates and the CA key.
+The default is etcd-staging next to the topology file.
 
 .PARAMETER TimeoutSec
 The number of seconds to wait for the cluster to become healthy.
@@ -25,7 +26,7 @@ param(
     [Parameter(Mandatory)]
     [string] $TopologyPath,
 
-    [string] $StagingPath = 'etcd-staging',
+    [string] $StagingPath,
 
     [int] $TimeoutSec = 120
 )
@@ -33,6 +34,7 @@ param(
 $ErrorActionPreference = 'Stop'
 if (-not (Get-Command Import-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
 $topology = Import-EtcdTopology -Path $TopologyPath
+$staging = $StagingPath ? @{ StagingPath = $StagingPath } : @{}
 
 # Prints what a step did, such as "Created (3)".
 function Write-Step([string] $Name, [object[]] $Result) {
@@ -40,10 +42,10 @@ function Write-Step([string] $Name, [object[]] $Result) {
     Write-Host ('{0,-56} {1}' -f $Name, ($counts -join ', '))
 }
 
-$kubelets = $topology | Install-EtcdKubeletService
+$kubelets = $topology | Install-EtcdKubeletService @staging
 Write-Step "1. Configure kubelet $($kubelets[0].KubeletVersion) to run etcd" $kubelets
 
-$configs = $topology | New-EtcdKubeadmConfig -StagingPath $StagingPath
+$configs = $topology | New-EtcdKubeadmConfig @staging
 Write-Step "2. Write the kubeadm configurations ($($configs[0].ApiVersion))" $configs
 
 Write-Step '3. Create the CA' ($configs | New-EtcdCertificateAuthority)

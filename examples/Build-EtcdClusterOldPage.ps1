@@ -16,6 +16,7 @@ The topology file, with a kubernetesVersion from 1.13 to 1.22.
 
 .PARAMETER StagingPath
 The folder on the workstation that stores the configurations, the certificates and the CA key.
+The default is etcd-staging next to the topology file.
 
 .PARAMETER TimeoutSec
 The number of seconds to wait for the cluster to become healthy.
@@ -28,7 +29,7 @@ param(
     [Parameter(Mandatory)]
     [string] $TopologyPath,
 
-    [string] $StagingPath = 'etcd-staging',
+    [string] $StagingPath,
 
     [int] $TimeoutSec = 120
 )
@@ -36,12 +37,13 @@ param(
 $ErrorActionPreference = 'Stop'
 if (-not (Get-Command Import-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
 $topology = Import-EtcdTopology -Path $TopologyPath
+$staging = $StagingPath ? @{ StagingPath = $StagingPath } : @{}
 
 # Configure the kubelet as the service manager for etcd. These versions use flags instead of a configuration file.
-$topology | Install-EtcdKubeletService | Out-Host
+$topology | Install-EtcdKubeletService @staging | Out-Host
 
 # Create the configurations, the CA and the certificates. The guide does this on HOST0; EtcdHa does it on the workstation.
-$configs = $topology | New-EtcdKubeadmConfig -StagingPath $StagingPath
+$configs = $topology | New-EtcdKubeadmConfig @staging
 $configs | Out-Host
 $certificates = $configs | New-EtcdCertificateAuthority | New-EtcdCertificateSet
 $certificates | Out-Host

@@ -8,6 +8,7 @@ The topology file.
 
 .PARAMETER StagingPath
 The staging folder. Its healthcheck-client certificate is used to query etcd.
+The default is etcd-staging next to the topology file.
 
 .PARAMETER DaysLeft
 Certificates on the hosts that expire within this many days are reported.
@@ -20,7 +21,7 @@ param(
     [Parameter(Mandatory)]
     [string] $TopologyPath,
 
-    [string] $StagingPath = 'etcd-staging',
+    [string] $StagingPath,
 
     [int] $DaysLeft = 30
 )
@@ -28,12 +29,13 @@ param(
 $ErrorActionPreference = 'Stop'
 if (-not (Get-Command Import-EtcdTopology -ErrorAction Ignore)) { Import-Module "$PSScriptRoot/../EtcdHa.psd1" }
 $topology = Import-EtcdTopology -Path $TopologyPath
+$staging = $StagingPath ? @{ StagingPath = $StagingPath } : @{}
 
-$health = $topology | Test-EtcdClusterHealth -StagingPath $StagingPath -ErrorAction Ignore
+$health = $topology | Test-EtcdClusterHealth @staging -ErrorAction Ignore
 $health | Out-Host
 
 $limit = [DateTimeOffset]::UtcNow.AddDays($DaysLeft)
-$files = $topology | Test-EtcdMemberFiles -StagingPath $StagingPath -ErrorAction SilentlyContinue -ErrorVariable problems
+$files = $topology | Test-EtcdMemberFiles @staging -ErrorAction SilentlyContinue -ErrorVariable problems
 
 # Of a file, only the expiry matters here. A host that cannot be read is still an error.
 $problems | Where-Object FullyQualifiedErrorId -NotLike 'TestFailed,*' | ForEach-Object { throw $_ }

@@ -23,6 +23,9 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// <summary>The CA certificate, and whether the CA key is in the staging folder.</summary>
     internal sealed record Pair(string CertificatePem, bool HasKey);
 
+    /// <summary>Alerts an operator who has imported a CA into another folder.</summary>
+    public string CreatedNotice => $"A new CA was created in {folder.CaCertificatePath}, because that staging folder had none.";
+
     /// <summary>
     /// Creates the CA if there is none. An existing CA may have another key algorithm than the topology, because it can sign keys of any
     /// algorithm. No file is written after a cancellation.

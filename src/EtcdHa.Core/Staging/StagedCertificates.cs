@@ -281,6 +281,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         StagingPath = folder.Path,
         Path = folder.CertificatesFolder(member),
         Certificates = certificates,
+        Issuer = StagedMember.ReadCertificate(folder, folder.CaCertificatePath)?.Document?.CommonName ?? "",
         Status = StatusOf(certificates, caCopy),
     };
 

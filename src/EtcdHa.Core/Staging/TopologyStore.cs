@@ -214,6 +214,34 @@ internal static class TopologyStore
     private static EtcdTopology? IfSameCluster(EtcdTopology? copy, EtcdTopology topology)
         => copy is not null && IsSameCluster(copy, topology) ? copy : null;
 
+    /// <summary>
+    /// Adds what commands have recorded in a file to the topology that is about to replace it, if both describe the same cluster. A script
+    /// can then create and export its topology on every run.
+    /// </summary>
+    public static EtcdTopology WithRecorded(EtcdTopology topology, EtcdTopology file)
+    {
+        bool takesToken =
+            topology is { IsTokenGenerated: true, ClusterId: null } && (file.InitialClusterToken ?? file.ClusterId) is not null;
+        bool isEditOfFile = topology.Path == file.Path && topology.ClusterId == file.ClusterId;
+        bool hasOtherToken = !takesToken && topology.InitialClusterToken != file.InitialClusterToken;
+        if (isEditOfFile || hasOtherToken || !IsSameCluster(file, topology))
+        {
+            return topology;
+        }
+
+        return WithCaKeyHost(topology, file) with
+        {
+            InitialClusterToken = file.InitialClusterToken,
+            IsTokenGenerated = takesToken ? file.IsTokenGenerated : topology.IsTokenGenerated,
+            ClusterId = topology.ClusterId ?? file.ClusterId,
+            ClusterUid = topology.ClusterUid ?? file.ClusterUid,
+            IsMemberListGuessed = topology.ClusterId is null ? file.IsMemberListGuessed : topology.IsMemberListGuessed,
+            ControlPlane = topology.ControlPlane ?? file.ControlPlane,
+            ControlPlaneCertificatesDirectory = (topology.ControlPlane is null ? file : topology).ControlPlaneCertificatesDirectory,
+            BackupSchedule = topology.BackupSchedule ?? file.BackupSchedule,
+        };
+    }
+
     /// <summary>Fills in a missing caKeyHost from another copy, if the topology has that member.</summary>
     public static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? staged)
     {

@@ -12,6 +12,9 @@ public sealed record EtcdCertificateSet : EtcdMemberResult
     /// <summary>The earliest expiry time among the member's certificates.</summary>
     public DateTimeOffset NotAfter => Certificates.Min(c => c.NotAfter);
 
+    /// <summary>The common name of the CA that has signed the certificates.</summary>
+    public string Issuer { get; init; } = "";
+
     /// <summary>
     /// How the cmdlet changed the member's certificates; <see cref="EtcdChange.Unchanged"/> if all of them were already valid.
     /// </summary>

@@ -15,6 +15,9 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
     // of the row's error here.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
+    // An attribute has no warning stream.
+    private static readonly ConditionalWeakTable<object, string?> Warnings = [];
+
     /// <summary>
     /// Converts each hashtable or row object, such as a row from Import-Csv, to a member. Other input is left for PowerShell to convert.
     /// </summary>
@@ -23,6 +26,8 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 
     /// <summary>Returns the error of the row that the member was created from; null if the row was valid.</summary>
     internal static Exception? RefusalOf(EtcdMember member) => Refused.TryGetValue(member, out Exception? refusal) ? refusal : null;
+
+    internal static string? WarningOf(EtcdMember member) => Warnings.TryGetValue(member, out string? warning) ? warning : null;
 
     private static object? Convert(object? item)
     {
@@ -33,9 +38,11 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 
         try
         {
-            return item.Unwrapped() is IDictionary parameters
+            object member = item.Unwrapped() is IDictionary parameters
                 ? MadeByAttribute.Create(typeof(NewEtcdMemberCommand), parameters)
                 : MadeByAttribute.Create(typeof(NewEtcdMemberCommand), new Hashtable(), item);
+            Warnings.AddOrUpdate(member.Unwrapped()!, NewEtcdMemberCommand.UnknownColumnsWarning(item as PSObject));
+            return member;
         }
         catch (ArgumentTransformationMetadataException e)
         {

@@ -90,7 +90,7 @@
   <Table Type="EtcdCertificateSet" Wrap="true">
     <Column>Member</Column>
     <Column>Status</Column>
-    <Column As="Count" Align="Right">Certificates</Column>
+    <Column>Issuer</Column>
     <Column As="Date">NotAfter</Column>
     <Column LocalPath="true">Path</Column>
   </Table>

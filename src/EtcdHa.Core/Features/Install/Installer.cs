@@ -103,7 +103,13 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
             Apply = async token =>
             {
                 _planned ??= await PlanAsync(token);
+                bool createsCa = isCertificate && !context.Staging.HasCertificates;
                 await _planned.Staged.ApplyAsync(isCertificate, context.Clock.GetUtcNow(), context.Events.Verbose, token);
+                if (createsCa)
+                {
+                    context.Events.Notice(context.Staging.Ca.CreatedNotice);
+                }
+
                 TopologyRecorded(Plan.Topology);
             },
         }.When(isNeeded);

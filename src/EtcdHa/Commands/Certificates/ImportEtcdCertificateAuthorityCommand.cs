@@ -16,7 +16,7 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>Use your own CA</summary>
-/// <code>Import-EtcdCertificateAuthority -CertificatePath ./ca.crt -KeyPath ./ca.key -StagingPath ./etcd-staging</code>
+/// <code>Import-EtcdCertificateAuthority ./ca.crt ./ca.key -Topology ./etcd.yaml</code>
 /// <para>Copies the files into the staging folder. The originals are kept.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdCertificateAuthority", SupportsShouldProcess = true, DefaultParameterSetName = FromFile)]
@@ -43,13 +43,13 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
     public SecureString? Key { get; set; }
 
     /// <summary>
-    /// The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology
-    /// file, the default is ./etcd-staging.
+    /// The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. Specify this parameter
+    /// or -Topology.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
-    /// <summary>The topology to pass on to the next cmdlet in the pipeline.</summary>
+    /// <summary>The topology of the cluster that gets the CA, or the path of its file. It is passed on in the pipeline.</summary>
     [Parameter(ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [TopologyTransformation]
     public EtcdTopology? Topology { get; set; }
@@ -64,6 +64,12 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
         this.RequireValid(Topology);
         this.Require(CertificatePath, () =>
         {
+            // A CA in the wrong folder would go unnoticed, because the next step creates another one.
+            if (Topology is null && StagingPath is null)
+            {
+                throw new EtcdTopologyException(EtcdError.CaDestinationMissing) { Subject = CertificatePath };
+            }
+
             string staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
             string certificate = FilePaths.New(this, CertificatePath);
 

@@ -54,6 +54,11 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
                 ? staging.Ca.Read(now)
                 : await staging.Ca.EnsureAsync(topology, now, cancellationToken);
             pipeline.WriteVerbose($"{ca.Path}: {ca.Status}");
+            if (ca.Status == EtcdChange.Created)
+            {
+                pipeline.WriteHost(staging.Ca.CreatedNotice, ThisRun.Command);
+            }
+
             foreach (string warning in CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now))
             {
                 pipeline.WriteWarning(warning);

@@ -15,6 +15,9 @@ namespace EtcdHa.Commands;
 /// use the schema to validate the YAML file.</para>
 /// <para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology,
 /// use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</para>
+/// <para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and
+/// token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old
+/// one.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write a topology file</summary>
@@ -65,12 +68,42 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
                     + "-Credential, -SudoPassword or -KeyPassphrase.");
             }
 
-            TopologyFiles.Export(Topology, file, withSchema: !NoSchema, Force);
+            EtcdTopology? old = TopologyFiles.TryLoad(file);
+            EtcdTopology topology = old is null ? Topology : TopologyStore.WithRecorded(Topology, old);
+            TopologyFiles.Export(topology, file, withSchema: !NoSchema, Force);
+            WarnAboutIdentity(old, topology);
+            WarnAboutStaging(file);
             WriteVerbose($"{file}: written");
             if (PassThru)
             {
                 FilePaths.Write(this, file);
             }
         });
+    }
+
+    private void WarnAboutIdentity(EtcdTopology? old, EtcdTopology saved)
+    {
+        bool losesId = old?.ClusterId is not null && old.ClusterId != saved.ClusterId;
+        bool losesUid = old?.ClusterUid is not null && old.ClusterUid != saved.ClusterUid;
+        if (losesId || losesUid)
+        {
+            this.Warn($"{old!.Path} no longer has the identity of the cluster {old}: clusterId {old.ClusterId ?? "none"}, clusterUid "
+                + $"{old.ClusterUid ?? "none"}, initialClusterToken {old.InitialClusterToken ?? "none"}. If that cluster still exists and "
+                + "has no other topology file, import it with Import-EtcdCluster.");
+        }
+    }
+
+    private void WarnAboutStaging(string file)
+    {
+        var used = new StagingFolder(FilePaths.New(this, MemberCommand.DefaultStagingOf(Topology)));
+        string expected = MemberCommand.StagingFolderAt(file);
+        bool isOwn = TopologyFiles.TryLoad(used.TopologyPath) is { } staged
+            ? TopologyStore.IsSameCluster(staged, Topology)
+            : File.Exists(used.CaCertificatePath);
+        if (isOwn && !Directory.Exists(expected))
+        {
+            this.Warn($"The cluster's certificates are in {used.Path}, but commands that read {file} use {expected}. Move the folder "
+                + "there, or specify -StagingPath.");
+        }
     }
 }

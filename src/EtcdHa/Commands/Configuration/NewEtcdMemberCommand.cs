@@ -1,3 +1,4 @@
+using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Errors;
@@ -31,6 +32,8 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdMember))]
 public sealed class NewEtcdMemberCommand : PSCmdlet
 {
+    private readonly HashSet<string> _warnings = [];
+
     /// <summary>
     /// A piped object, such as a row from Import-Csv. Its properties supply the values of parameters such as -Name and -Address.
     /// </summary>
@@ -67,6 +70,14 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "the address")]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget? SshTarget { get; set; }
+
+    /// <summary>The SSH user of this member's host. It replaces the user in -SshTarget.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "from the topology")]
+    public string? SshUser { get; set; }
+
+    /// <summary>The SSH port of this member's host. It replaces the port in -SshTarget.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "from the topology")]
+    public int? SshPort { get; set; }
 
     /// <summary>The client port. The default is the port in the topology, normally 2379.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "from the topology")]
@@ -111,6 +122,11 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     protected override void ProcessRecord()
     {
         this.Require(Name, RefuseUnreadColumns);
+        if (UnknownColumnsWarning(InputObject) is { } warning && _warnings.Add(warning))
+        {
+            this.Warn(warning);
+        }
+
         var member = new EtcdMember(Name, Address)
         {
             DnsName = DnsName,
@@ -123,7 +139,28 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
             ExtraArgs = ExtraArg ?? [],
             ExtraEnvs = ExtraEnv ?? [],
         };
-        this.Require(Name, () => WriteObject(TopologyRules.ValidateMember(member)));
+        this.Require(Name, () => WriteObject(TopologyRules.ValidateMember(WithLogin(member))));
+    }
+
+    /// <summary>Returns a warning about the columns of a row that belong to no parameter; null if there are none.</summary>
+    internal static string? UnknownColumnsWarning(PSObject? row)
+    {
+        IEnumerable<string> known = new CommandMetadata(typeof(NewEtcdMemberCommand)).Parameters.Values
+            .SelectMany(parameter => parameter.Aliases.Append(parameter.Name));
+        IEnumerable<string> columns = row?.BaseObject is PSCustomObject ? row.Properties.Select(property => property.Name) : [];
+        string unknown = TerminalText.Line(string.Join(", ", columns.Except(known, StringComparer.OrdinalIgnoreCase)));
+        return unknown.Length == 0 ? null : $"These columns are ignored, because New-EtcdMember has no such parameters: {unknown}.";
+    }
+
+    private EtcdMember WithLogin(EtcdMember member)
+    {
+        if (SshUser is null && SshPort is null)
+        {
+            return member;
+        }
+
+        EtcdSshTarget target = member.SshTargetOrDefault();
+        return member with { SshTarget = target with { UserName = SshUser ?? target.UserName, Port = SshPort ?? target.Port } };
     }
 
     // PowerShell silently uses the default if a piped property, such as a CSV column, cannot be converted to its parameter's type.

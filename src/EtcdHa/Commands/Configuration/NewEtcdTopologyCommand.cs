@@ -310,7 +310,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
                 EtcdManifest.Write(validated.Topology, member);
             }
 
-            foreach (string warning in validated.Warnings)
+            foreach (string warning in _members.Select(MemberRowsAttribute.WarningOf).OfType<string>().Union(validated.Warnings))
             {
                 this.Warn(warning);
             }
