@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Core.Engine;
 
@@ -19,7 +20,7 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
     {
         string members = string.Join(", ", context.Topology.Members.Select(m => WithHost(m, context)));
         string[] header = [plan.Summary + ".", "Cluster members: " + members];
-        string[] notes = [.. plan.LeftOut.Select(failure => $"Left out: {failure.Message}"), .. plan.Notes];
+        string[] notes = [.. plan.LeftOut.Select(failure => $"Left out: {failure.Message}"), .. plan.Notes, .. Quorum(context)];
         string[] risks = [.. Risks(plan, context)];
         string[] details = plan.Details is null ? [] : [plan.Details, ""];
         string[] full = [.. header, "", .. details, .. plan.Phases.SelectMany(PhaseWithChanges), "", .. notes, .. risks];
@@ -37,6 +38,10 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
         string[] brief = [.. abovePhases, .. PhaseLines(plan, roomForPhases), .. belowPhases, .. reminder, .. last];
         return new(string.Join('\n', full).TrimEnd() + "\n", string.Join('\n', brief).TrimEnd() + "\n", plan.IsRoutine);
     }
+
+    private static IEnumerable<string> Quorum(ClusterContext context) => context.Guard is not { } guard ? []
+        : guard.Request.Disruptions(guard.Facts).Select(guard.Facts.Decide).OrderBy(decision => (decision.IsAllowed, decision.Remaining))
+            .Take(1).Select(decision => DisruptionGate.Forecast(decision, context.Settings));
 
     private static IEnumerable<string> Risks(ProcedurePlan plan, ClusterContext context)
     {

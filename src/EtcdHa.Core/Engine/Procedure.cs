@@ -10,7 +10,7 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
 
     /// <summary>
-    /// Checks that run once, before the confirmation. They may write temporary files on the hosts, so they do not run with -WhatIf.
+    /// Checks that run once, before the confirmation. They may write temporary files on the hosts, except with -WhatIf.
     /// </summary>
     public PhaseAction? Preflight { get; init; }
 

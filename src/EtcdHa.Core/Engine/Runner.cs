@@ -90,7 +90,8 @@ internal sealed class Runner
             return hasFailed ? EtcdRunOutcome.Failed : EtcdRunOutcome.Unchanged;
         }
 
-        if (!_context.Settings.IsDryRun && !await TryAsync(shown.Preflight, cancellationToken))
+        // -WhatIf still shows the plan after a failed preflight.
+        if (!await TryAsync(shown.Preflight, cancellationToken) && !_context.Settings.IsDryRun)
         {
             AddLeftOut(shown);
             return EtcdRunOutcome.Refused;
@@ -99,11 +100,12 @@ internal sealed class Runner
         PlanPrompt prompt = PlanPrompt.Of(shown, _context, [.. _warnings.Keys]);
         if (!await _context.Run.Timer.AskAsync(() => confirm(prompt)))
         {
-            return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;
+            return AddLeftOut(shown) || _stopping > 0 ? EtcdRunOutcome.Refused : null;
         }
 
         // Assume a failure until the operation completes, so that the hosts' journals record one if the command exits early.
         _context.Run.HasFailed = true;
+        _context.Run.Stopping = cancellationToken;
         using var journal = new RunJournal(_context.Run, _context.Clock);
         if (!await TryAsync(token => LockAsync(procedure, shown, journal, token), cancellationToken))
         {

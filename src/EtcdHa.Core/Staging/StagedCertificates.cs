@@ -14,6 +14,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     /// <summary>The certificates that are being renewed, by name. Their replacements keep their subjects and SANs.</summary>
     public IReadOnlyDictionary<string, CertificateDocument> Renewed { get; init; } = new Dictionary<string, CertificateDocument>();
 
+    /// <summary>The topology before the operator's edit; null if it is unknown. The SANs that only it lists have been removed.</summary>
+    public EtcdTopology? Applied { get; init; }
+
     /// <summary>
     /// Issues the missing certificates, and copies the CA certificate next to them. No file is written if the existing files are invalid or
     /// the call is canceled. Keys are generated in parallel on the thread pool. Calls for several members may run concurrently.
@@ -40,13 +43,10 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     public Task<EtcdCertificateSet> RenewAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
-    /// <summary>
-    /// Lists the missing certificates, and writes nothing. The others are validated as in <see cref="EnsureAsync"/>, except that a removed
-    /// key is no error, because the host still has it.
-    /// </summary>
+    /// <summary>Returns the certificates that are missing, or whose SANs were edited in the topology. Changes nothing.</summary>
     /// <returns>The names of the missing certificates, such as <c>etcd/server</c>, in the order in which kubeadm creates them. If the
     /// member's copy of the CA certificate is missing, the list starts with <see cref="KubeadmCertificates.CaName"/>.</returns>
-    public IReadOnlyList<string> Missing()
+    public IReadOnlyList<string> ToIssue()
     {
         if (!folder.HasCertificates)
         {
@@ -55,14 +55,16 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
 
         StagedCa.Pair ca = folder.Ca.ReadPair(topology, now);
         Leaf[] leaves = Inspect(ca);
-        RefuseFindings(ca, leaves);
+        RefuseFindings(ca, [.. leaves.Where(leaf => !OnlyLacksSans(leaf))]);
         RequirePermitted(ca, leaves.Where(leaf => !leaf.IsValid));
-        string[] missing = [.. leaves.Where(leaf => !leaf.IsValid).Select(leaf => leaf.Profile.Name)];
+        string[] missing = [.. leaves.Where(leaf => !leaf.IsValid || HasRemovedSan(leaf)).Select(leaf => leaf.Profile.Name)];
         if (missing.Length > 0 && !ca.HasKey)
         {
             throw NoCaKey(missing);
         }
 
+        // The staging folder has either all of a member's keys or none.
+        missing = missing.Length > 0 && folder.KeysWereRemoved(member) ? [.. KubeadmCertificates.LeafNames] : missing;
         bool hasCaCopy = _files.Exists(folder.CertificatePath(member, KubeadmCertificates.CaName));
         return hasCaCopy ? missing : [KubeadmCertificates.CaName, .. missing];
     }
@@ -191,6 +193,19 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             cancellationToken))).ConfigureAwait(false);
     }
 
+    // A certificate without the member's address is not an older one of this member, but a wrong file.
+    private bool OnlyLacksSans(Leaf leaf) => leaf.Document is { } certificate
+        && certificate.Extensions.AlternativeNames.Any(name => name.Value == member.Address)
+        && leaf.Profile.RequiredNames.Except(certificate.Extensions.AlternativeNames).Any()
+        && leaf.Findings.SequenceEqual(ProfileComparison.Differences(certificate.Extensions, leaf.Profile, isStrict: false));
+
+    private bool HasRemovedSan(Leaf leaf) => leaf.Document?.Extensions.AlternativeNames.Intersect(RemovedSans(leaf.Profile)).Any() == true;
+
+    private IEnumerable<AlternativeName> RemovedSans(CertificateProfile profile)
+        => Applied?.Members.FirstOrDefault(old => old.Name == member.Name) is { } before
+            ? KubeadmCertificates.LeafOf(Applied, before, profile.Name).AlternativeNames.Except(profile.AlternativeNames)
+            : [];
+
     // Rejects SANs that the CA's name constraints forbid. kubeadm would sign such a certificate, but every TLS peer would reject it.
     private void RequirePermitted(StagedCa.Pair ca, IEnumerable<Leaf> leaves)
     {
@@ -302,6 +317,8 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
 
     private sealed record Leaf(CertificateProfile Profile, string? Pem, bool HasKey, IReadOnlyList<string> Findings)
     {
+        public CertificateDocument? Document => Pem is null ? null : CertificateDocument.TryRead(Pem, out _);
+
         public bool IsValid => Pem is not null && Findings.Count == 0;
 
         /// <summary>A cmdlet that is interrupted after writing the key leaves a key without a certificate.</summary>

@@ -8,4 +8,8 @@ internal sealed record CheckOptions(
     EtcdManifestGenerator Generator = EtcdManifestGenerator.Native,
     EtcdStaleData StaleData = EtcdStaleData.Refuse,
     bool SkipDiskLatency = false,
-    bool SkipsExactMeasurements = false);
+    bool SkipsExactMeasurements = false)
+{
+    /// <summary>Whether to leave out the checks that write a temporary file or open a port.</summary>
+    public bool IsReadOnly { get; init; }
+}

@@ -10,6 +10,15 @@ internal sealed class DisruptionGate(
     // A longer wait prints a warning, so that the command does not seem to hang.
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
 
+    /// <summary>Returns the line of a plan that says what the gate would do now.</summary>
+    public static string Forecast(EtcdQuorumDecision decision, OperationSettings settings) => decision switch
+    {
+        { IsAllowed: true } => $"Quorum: {decision.Text}.",
+        _ when settings.MayLoseQuorum => $"Quorum: NOT SAFE, because {decision.Text}.",
+        _ => $"Quorum: NOT SAFE NOW, because {decision.Text}. The command waits up to {settings.HealthTimeout.TotalSeconds:0} s for that "
+            + "to change, and then refuses.",
+    };
+
     /// <summary>If the disruption affects the leader, leadership is transferred first.</summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>LeaderTransferFailed</c>.</exception>
     public async Task<(ClusterView View, EtcdQuorumReason Reason)> WaitUntilSafeAsync(

@@ -337,9 +337,15 @@ internal sealed class QuorumGuard(
         foreach (Disruption planned in disruptions)
         {
             Disruption disruption = await DataComparison.WithDivergentMembersAsync(planned, health, view, cancellationToken);
-            if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.Deny } decision)
+            EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, TimeSpan.Zero);
+            if (decision.Verdict == EtcdQuorumVerdict.Deny)
             {
                 throw disruption.Refusal(decision);
+            }
+
+            if (!decision.IsAllowed)
+            {
+                log.Warning(DisruptionGate.Forecast(decision, settings));
             }
         }
     }

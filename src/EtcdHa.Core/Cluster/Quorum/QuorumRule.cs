@@ -137,12 +137,23 @@ internal static class QuorumRule
                 return Deny(TooFewHealthyMembers, $"{numbers}", Remedy);
             }
 
+            // A member that was stopped on purpose does not come back by itself.
+            EtcdQuorumMember[] awaited =
+                [.. disruption.Action == EtcdQuorumAction.Promote ? missing : missing.Except(disruption.EntriesIn(view))];
+            string[] stopped = [.. awaited.Select(m => m.Member?.Name).OfType<string>().Where(IsStopped)];
+            if (stopped.Length > 0 && numbers.Remaining + awaited.Length - stopped.Length < numbers.Quorum)
+            {
+                return Deny(TooFewHealthyMembers, $"{numbers}: {why}", $"Start {string.Join(", ", stopped)} first, with Start-EtcdMember.");
+            }
+
             return cluster.Unknown > 0
                 ? Wait(StateUnknown, $"{numbers}: {why}", UnreachableRemedy)
                 : Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy);
         }
 
         return OfStability(view, stabilityPeriod) ?? Allow(EnoughHealthyMembers, $"{numbers}");
+
+        bool IsStopped(string member) => view.Hosts.GetValueOrDefault(member) is { Stopped: not null, MayRun: false };
     }
 
     private static Evaluation? OfStability(ClusterView view, TimeSpan stabilityPeriod)

@@ -46,6 +46,9 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     /// <summary>What the operation's own preconditions need besides <see cref="FactParts.Hosts"/>.</summary>
     public virtual FactParts Needs => FactParts.None;
 
+    /// <summary>Returns the disruptions whose verdict the plan shows. <see cref="Needs"/> must include the quorum.</summary>
+    public virtual IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [];
+
     /// <summary>Returns the error that refuses the operation; null if it may start.</summary>
     public EtcdHaException? Refusal(ClusterFacts facts) => SafetyRules.Refusal(facts, this) ?? OwnRefusal(facts);
 

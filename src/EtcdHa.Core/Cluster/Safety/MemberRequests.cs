@@ -19,6 +19,9 @@ internal sealed record RestartRequest(IReadOnlyList<EtcdMember> Targets) : Chang
 
     public override FactParts Needs => FactParts.Quorum;
 
+    public override IEnumerable<Disruption> Disruptions(ClusterFacts facts)
+        => Targets.Select(member => new Disruption(EtcdQuorumAction.Restart, member));
+
     public override EtcdHaException? OwnRefusal(ClusterFacts facts) => Targets
         .Select(member => QuorumRefusal(facts, new(EtcdQuorumAction.Restart, member) { NeedsKubelet = false }))
         .FirstOrDefault(refusal => refusal is not null);
@@ -37,6 +40,8 @@ internal sealed record DefragmentRequest(IReadOnlyList<EtcdMember> Targets, bool
 internal sealed record StopRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Stop, Targets)
 {
     public override FactParts Needs => FactParts.Quorum;
+
+    public override IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [new(EtcdQuorumAction.Stop, Targets)];
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts) => QuorumRefusal(facts, new(EtcdQuorumAction.Stop, Targets));
 

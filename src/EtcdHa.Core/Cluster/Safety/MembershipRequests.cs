@@ -56,6 +56,9 @@ internal sealed record AddMemberRequest(IReadOnlyList<EtcdMember> Targets, EtcdM
 {
     public override FactParts Needs => FactParts.Quorum | FactParts.Comparison;
 
+    public override IEnumerable<Disruption> Disruptions(ClusterFacts facts)
+        => MemberListRule.Find(facts.Quorum, Added) is null ? [new(EtcdQuorumAction.Add, [])] : [];
+
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
         if (ListRefusal(facts, Added, Added) is { } refusal)
@@ -91,6 +94,8 @@ internal sealed record AddMemberRequest(IReadOnlyList<EtcdMember> Targets, EtcdM
 internal sealed record RemoveMemberRequest(EtcdMember Member) : MembershipRequest(ClusterOperation.RemoveMember, [Member])
 {
     private Disruption Removal => new(EtcdQuorumAction.Remove, Member);
+
+    public override IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [Removal];
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
@@ -130,6 +135,8 @@ internal sealed record RemoveUnknownMemberRequest(IReadOnlyList<EtcdMember> Targ
     : MembershipRequest(ClusterOperation.RemoveMember, Targets)
 {
     private Disruption Removal => new(EtcdQuorumAction.Remove, []) { UnknownMemberId = Id };
+
+    public override IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [Removal];
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
@@ -197,6 +204,8 @@ internal sealed record RepairMemberRequest(EtcdMember Member, EtcdMember Repaire
     /// <summary>Checks whether an interrupted repair has already started the new member.</summary>
     public bool IsStarted(ClusterFacts facts)
         => MemberListRule.Find(facts.Quorum, Repaired) is { } there && ClusterView.IsHealthy(there) && DataFault(facts) is null;
+
+    public override IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [Removal];
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {
@@ -267,6 +276,8 @@ internal sealed record ChangeMemberRequest(EtcdMember Member, EtcdMember Changed
     /// <summary>Checks whether an interrupted attempt has already written the new peer URL to the member list.</summary>
     public bool IsAnnounced(ClusterFacts facts) => Member.ClientUrl(facts.Topology) != Changed.ClientUrl(facts.Topology)
         && EntryIn(facts.Quorum)?.PeerUrls.Contains(Changed.PeerUrl(facts.Topology)) == true;
+
+    public override IEnumerable<Disruption> Disruptions(ClusterFacts facts) => [new(EtcdQuorumAction.Restart, Member)];
 
     public override EtcdHaException? OwnRefusal(ClusterFacts facts)
     {

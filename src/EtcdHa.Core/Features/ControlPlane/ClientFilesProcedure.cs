@@ -112,7 +112,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
 
         // The journal on this host records only the result of this copy, because the connection closes before the cmdlet ends. The result
         // starts as failed, and changes to completed after the last step.
-        var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
+        var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true, Stopping = Context.Run.Stopping };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
             session, Topology, Read(), directory, ReplacesCa, new StepTools(Context.Log), cancellationToken);

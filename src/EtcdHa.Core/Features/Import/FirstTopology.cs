@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -167,6 +168,15 @@ internal static partial class FirstTopology
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = start.Certificate(KubeadmCertificates.ServerName);
         TimeSpan? ofCa = ValidityOf(start.Certificate(KubeadmCertificates.CaName));
+        TimeSpan? ofLeaves = ValidityOf(server) > ofCa ? ofCa : ValidityOf(server);
+
+        // Since v1beta4, kubeadm's configuration has the periods. The lifetime of an imported certificate says nothing about them.
+        if (Found(ApiVersion()) == "v1beta4")
+        {
+            ofCa = Period("caCertificateValidityPeriod");
+            ofLeaves = Period("certificateValidityPeriod");
+        }
+
         return new()
         {
             KubernetesVersion = kubernetesVersion,
@@ -174,9 +184,12 @@ internal static partial class FirstTopology
             KubeadmApiVersion = Found(ApiVersion()),
             KubeletVersion = hosts[0].KubeletVersion,
             KeyAlgorithm = server?.KeyAlgorithm,
-            CertificateValidity = ValidityOf(server) is { } leaf && leaf > ofCa ? ofCa : ValidityOf(server),
+            CertificateValidity = ofLeaves,
             CaCertificateValidity = ofCa,
         };
+
+        TimeSpan? Period(string name)
+            => GoDuration.TryParse(Found(new($@"(?m)^{name}: *[""']?([\w.]+)")) ?? "", out TimeSpan period) ? period : null;
 
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
     }

@@ -6,10 +6,16 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>The message that ends the installation of a new cluster.</summary>
 internal static class FirstInstallation
 {
-    public static string NextSteps(EtcdTopology topology, string stagingPath, bool isComplete, bool canBootstrap)
+    public static string NextSteps(
+        EtcdTopology topology, string stagingPath, bool isComplete, bool canBootstrap, IReadOnlyList<EtcdMember> notChecked)
     {
         var folder = new StagingFolder(stagingPath);
-        string state = isComplete ? "is installed" : "has a quorum, but not all members are healthy";
+        string state = (isComplete, notChecked.Count) switch
+        {
+            (true, _) => "is installed",
+            (_, 0) => "has a quorum, but not all members are healthy",
+            _ => $"has a quorum. Not checked: {string.Join(", ", notChecked)}",
+        };
         List<string> lines = [$"The new cluster {topology} {state}."];
         if (folder.Files.Exists(folder.CaKeyPath))
         {

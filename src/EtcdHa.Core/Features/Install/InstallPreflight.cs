@@ -52,7 +52,12 @@ internal static class InstallPreflight
         CancellationToken cancellationToken)
     {
         context.Events.Progress(null, $"Checking the hosts of {string.Join(", ", request.Members)}");
-        await Task.WhenAll(request.Members.Select(member => RequireUnlockedAsync(context, member, cancellationToken)));
+        bool isReadOnly = context.Settings.IsDryRun;
+        if (!isReadOnly)
+        {
+            await Task.WhenAll(request.Members.Select(member => RequireUnlockedAsync(context, member, cancellationToken)));
+        }
+
         PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
             m,
             new MemberTarget(request.Topology, m, "", request.StagingPath).Expected(),
@@ -64,7 +69,7 @@ internal static class InstallPreflight
                 .. checkedHosts.Select(
                     host => host with { Known = known?.First(f => f.Member.Name == host.Member.Name).Answer, Route = context.Route }),
             ],
-            new CheckOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true),
+            new CheckOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true) { IsReadOnly = isReadOnly },
             context.Clock,
             text => context.Events.Progress(null, text),
             cancellationToken);
@@ -110,7 +115,7 @@ internal static class InstallPreflight
         }
 
         // An operation that replaces data is a recovery. A recovery continues with a warning if the hosts cannot copy backups.
-        if (!anyData)
+        if (!anyData && !isReadOnly)
         {
             await new BackupSchedule(context).CheckCopyAsync(request.Members, request.Topology.BackupSchedule?.Copy, cancellationToken);
         }
@@ -137,7 +142,7 @@ internal static class InstallPreflight
     private static async Task<bool> StopLeftoverListenerAsync(
         ClusterContext context, EtcdHostCheck portCheck, CancellationToken cancellationToken)
     {
-        if (portCheck.Value is not { } processId)
+        if (context.Settings.IsDryRun || portCheck.Value is not { } processId)
         {
             return false;
         }

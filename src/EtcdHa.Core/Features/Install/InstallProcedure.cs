@@ -97,7 +97,9 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         _keys?.Dispose();
         if (Context.Topology.ClusterId is null && Topology.ClusterId is not null)
         {
-            Context.Events.Notice(FirstInstallation.NextSteps(Topology, Context.StagingPath, _isHealthy, canBootstrap: !_isHealthy));
+            Context.Events.Notice(FirstInstallation.NextSteps(
+                Topology, Context.StagingPath, _isHealthy, canBootstrap: !_isHealthy,
+                [.. request.Topology.Members.Except(request.Members)]));
         }
 
         return ValueTask.CompletedTask;

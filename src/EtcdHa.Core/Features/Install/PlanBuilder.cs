@@ -77,19 +77,18 @@ internal sealed class PlanBuilder(
 
     private string QuorumEffect(MemberChanges host, StepChange change, EtcdComponent component)
     {
-        string name = host.Host.Member.Name;
         bool isRunning = host.Host.IsEtcdRunning;
         int members = topology.Members.Count;
         return change switch
         {
-            _ when host.RestartsEtcd(change) => $"etcd on {name} restarts; {Effect(decisions.GetValueOrDefault(name))}",
+            _ when host.RestartsEtcd(change) => $"etcd restarts; {Effect(decisions.GetValueOrDefault(host.Host.Member.Name))}",
             { Step.Effect: StepEffect.RestartsEtcd, Change: not EtcdChange.Unchanged } when !isRunning
-                => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} members are already running, "
+                => $"etcd starts; {OthersRunning(host.Host.Member)} of {members} members are already running, "
                     + $"and quorum needs {QuorumRule.MajorityOf(members)}",
             { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
-                => $"etcd on {name} keeps running while the kubelet restarts",
+                => "etcd keeps running while the kubelet restarts",
             { Step: FileStep or PendingFileStep } when isRunning && component == EtcdComponent.Files && IsCertificate(change.Path)
-                => $"etcd on {name} reloads this file at its next TLS handshake, without a restart",
+                => "etcd reloads this file at its next TLS handshake, without a restart",
             _ => "",
         };
     }

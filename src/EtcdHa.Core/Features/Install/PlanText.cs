@@ -19,12 +19,17 @@ internal static class PlanText
     {
         var text = new StringBuilder();
         Cluster(text, plan);
-        Block(text, "workstation", plan.Steps.Where(s => s.HostName is null));
-        foreach (EtcdPlanHost host in plan.Hosts)
+
+        // The files in the staging folder only repeat the topology and the changes on the hosts.
+        Block(text, "workstation", plan.Steps.Where(s => s.HostName is null).Select(s => s with { Diff = "" }));
+        IEnumerable<IGrouping<string, EtcdPlanStep>> byHosts =
+            from step in plan.Steps
+            where step.HostName is not null
+            group step by (Line(step), step.QuorumEffect, string.Join('\n', TextDiff.ChangedLines(step.Diff))) into equal
+            group equal.First() by string.Join(", ", plan.Hosts.Select(host => host.Member).Intersect(equal.Select(s => s.Member)));
+        foreach (IGrouping<string, EtcdPlanStep> steps in byHosts)
         {
-            string kubelet = host.KubeletVersion is { } version ? $", kubelet {version}" : "";
-            string etcd = host.IsEtcdRunning ? ", etcd is running" : "";
-            Block(text, $"{host}{kubelet}{etcd}", plan.Steps.Where(s => s.HostName is not null && s.Member == host.Member));
+            Block(text, steps.Key, steps);
         }
 
         foreach (string warning in plan.Warnings)
@@ -103,6 +108,9 @@ internal static class PlanText
             .Where(s => !Equals(s.Value, s.Default)).Select(s => $"{prefix}{s.Name}: {s.Value}");
         string[] lines =
         [
+            .. from host in plan.Hosts
+               let kubelet = host.KubeletVersion is null ? "" : $", kubelet {host.KubeletVersion}"
+               select $"host: {host}{kubelet}{(host.IsEtcdRunning ? ", etcd is running" : "")}",
             $"image: {EtcdImage.For(plan.Topology)}",
             $"data: {plan.Topology.DataDirectory}",
             $"staging folder: {plan.StagingPath}",

@@ -21,7 +21,9 @@ internal sealed record StagedPlan(
         var folder = new StagingFolder(stagingPath) { Keys = keys };
         string[] configs = [.. members.Select(m => KubeadmConfigWriter.Write(topology, m))];
         EtcdCertificateAuthority? ca = folder.Ca.Find(now);
-        IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
+        EtcdTopology? applied = TopologyStore.FindStaged(stagingPath);
+        IReadOnlyList<string>[] missing =
+            [.. members.Select(m => new StagedCertificates(folder, topology, m, now) { Applied = applied }.ToIssue())];
         WorkstationStep?[] steps =
         [
             IsStaged(topology, stagingPath)
@@ -39,7 +41,7 @@ internal sealed record StagedPlan(
                         return folder.Ca.EnsureAsync(topology, time, token);
                     },
                 },
-            .. members.Zip(missing, (m, names) => Certificates(topology, m, folder, names)),
+            .. members.Zip(missing, (m, names) => Reissue(topology, m, folder, names) ?? Certificates(topology, m, folder, names)),
         ];
         return new StagedPlan(
             [.. steps.OfType<WorkstationStep>()],
@@ -52,7 +54,9 @@ internal sealed record StagedPlan(
         {
             bool IsMissing(string file)
                 => file == KubeadmCertificates.CaKeyFile ? ca is null : missing.Contains(file[..^".crt".Length]);
-            string[] all = [.. StagedMember.PlannedFiles(folder, member, StagedMember.GetsCaKey(stagingPath, topology, member))];
+            bool getsCaKey = StagedMember.GetsCaKey(stagingPath, topology, member);
+            string[] all =
+                [.. StagedMember.PlannedFiles(folder, member, getsCaKey).Union(KubeadmCertificates.FilesOf(getsCaKey).Where(IsMissing))];
             var staged = StagedMember.ReadFiles(folder, member, all.Where(f => !IsMissing(f)))
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
@@ -158,6 +162,23 @@ internal sealed record StagedPlan(
                 Before = before,
                 After = after,
                 ApplyAsync = (_, _) => Task.FromResult(folder.WriteGenerated(path, after)),
+            };
+    }
+
+    // Like a renewal, this keeps the subjects. Returns null if none of the certificates exists.
+    private static WorkstationStep? Reissue(EtcdTopology topology, EtcdMember member, StagingFolder folder, IReadOnlyList<string> names)
+    {
+        Dictionary<string, CertificateDocument> old = new(
+            from name in names.Intersect(KubeadmCertificates.LeafNames)
+            let document = StagedMember.ReadCertificate(folder, folder.CertificatePath(member, name))?.Document
+            where document is not null
+            select KeyValuePair.Create(name, document));
+        string reason = $"{string.Join(", ", old.Keys)}, because the SANs in the topology have changed";
+        return old.Count == 0 ? null
+            : new($"Reissue certificates of {member.Name}", member, folder.CertificatesFolder(member), EtcdChange.Updated, reason)
+            {
+                IsCertificate = true,
+                ApplyAsync = (time, token) => new StagedCertificates(folder, topology, member, time) { Renewed = old }.RenewAsync(names, token),
             };
     }
 

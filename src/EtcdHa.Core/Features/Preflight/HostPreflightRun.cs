@@ -19,7 +19,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
     [
         new ShellCheck(), new SystemdCheck(), new AddressCheck(), new SwapCheck(), new NodeCheck(), new InotifyCheck(), new KubeletCheck(),
         new KubeadmCheck(), new RuntimeCheck(), new PortCheck(), new DiskSpaceCheck(), new WritablePathCheck(), new SecurityModuleCheck(),
-        new DataDirectoryCheck(), new DataAccessCheck(), new CertificatesCheck(), new ManifestCheck(),
+        new DataDirectoryCheck(), new DataAccessCheck(), new CertificatesCheck(), new ManifestCheck(), new SourceAddressCheck(),
     ];
 
     // Two queries can run at the same time.
@@ -33,7 +33,10 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
     /// <summary>Null unless the host was inspected and has the member's address.</summary>
     public HostFirewall? Firewall => Inspection is null ? null : HostFirewall.Of(subject.Member, Inspection);
 
-    private IEnumerable<IHostCheck> Checks => AllChecks.Where(check => check.AppliesTo(subject.Kind));
+    private IEnumerable<IHostCheck> Checks
+        => AllChecks.Where(check => check.AppliesTo(subject.Kind) && !(IsReadOnly && check is WritablePathCheck));
+
+    private bool IsReadOnly => subject.Options.IsReadOnly;
 
     public HostAnswer? Inspection { get; private set; }
     public ClockSample? Clock { get; private set; }
@@ -52,7 +55,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
             new(ClockSample.Script("first")),
             .. Checks.Select(c => c.Query(subject)),
             HostFirewall.Query,
-            new(TemporaryListener.Script(subject, marker)),
+            new(IsReadOnly ? "" : TemporaryListener.Script(subject, marker)),
             new(ClockSample.Script("last")),
         ];
         DateTimeOffset sent = clock.GetUtcNow();
@@ -86,7 +89,7 @@ internal sealed class HostPreflightRun(PreflightHost host, CheckSubject subject,
             EtcdHostCheckKind.Reachability, "test connections",
             [ReachabilityCheck.Script(endpoints), ExitedScript(Inspection), ImageCheck.Script(subject, Inspection)],
             ProbeTimeout, cancellationToken);
-        if (!subject.Options.SkipDiskLatency)
+        if (!subject.Options.SkipDiskLatency && !IsReadOnly)
         {
             string[] writes = [DiskLatencyCheck.Script(subject.Topology, subject.Options.SkipsExactMeasurements)];
             _results.Enqueue(DiskLatencyCheck.Evaluate(

@@ -14,11 +14,11 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     private const int OthersRead = 0x3F;
     private const int OthersWrite = 0x12;
 
-    // Prints the source address from which the host reaches a given address.
-    private const string SourceFunction = """
-        source_to() { ip -o route get "$1" 2>/dev/null | sed -n 's/.* src \([^ ]*\).*/source|\1/p'; }
-
-        """;
+    /// <summary>Returns the query for the addresses from which a member's host connects to the other members.</summary>
+    public static HostQuery<IReadOnlyList<string>> SourcesQuery(EtcdTopology topology, EtcdMember member) => new(
+        $"for peer in {PosixShell.Join(topology.Members.Where(m => m != member).Select(m => m.Address))}; do "
+            + """ip -o route get "$peer" 2>/dev/null || :; done | sed -n 's/.* src \([^ ]*\).*/source|\1/p'""",
+        answer => [.. answer.Values("source").Distinct()]);
 
     /// <summary>Returns a status with only the properties that all certificates on the host share.</summary>
     /// <param name="member">Null for a control plane host.</param>
@@ -38,10 +38,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         EtcdTopology topology = place.Topology;
         EtcdMember member = place.Member!;
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
-        var routes = new HostQuery<IReadOnlyList<string>>(
-            SourceFunction
-                + string.Concat(topology.Members.Where(m => m != member).Select(m => $"source_to {PosixShell.Quote(m.Address)}\n")),
-            answer => [.. answer.Values("source").Distinct()]);
+        HostQuery<IReadOnlyList<string>> routes = SourcesQuery(topology, member);
         (ObservedCertificates seen, HostAnswer answer) = await ObserveAsync(
             session,
             [etcd, routes],

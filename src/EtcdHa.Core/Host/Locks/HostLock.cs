@@ -96,7 +96,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         _mayBeHeld = true;
         _callerToken = cancellationToken;
         RemoteOutput output = await shell().RunAsync(
-            script with { AsRoot = true, OnCancelled = HostLockScript.Release(run) }, cancellationToken);
+            script with { AsRoot = true, OnCancelled = HostLockScript.Release(run, isCanceled: true) }, cancellationToken);
         if (OwnOutput(output) is { } own)
         {
             _isHeld = true;

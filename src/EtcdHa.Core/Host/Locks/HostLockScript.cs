@@ -119,13 +119,14 @@ internal static class HostLockScript
     /// <summary>
     /// First waits for a running change of this command. Also archives the journal, unless the last change was interrupted.
     /// </summary>
-    public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
+    public static string Release(HostRun run, bool isCanceled = false)
+        => Variables(run, true, null) + $"ending={EndingOf(run, isCanceled)}\n" + Functions + """
         exec 8>>/run/etcdha/step
         take 8 || exit 93
         open_mutex
         [ "$(field "$lock" run)" = "$run" ] || exit 91
         now
-        printf '%send|%s\n' "${failed:+failed|
+        printf '%send|%s\n' "${ending:+$ending|
         }" "$clock" | write_journal
         last='done'
         while IFS='|' read -r name _; do case $name in step | 'done' | stopped) last=$name ;; esac; done < "$journal"
@@ -150,6 +151,13 @@ internal static class HostLockScript
         rm -f -- "$lock"
 
         """;
+
+    private static string EndingOf(HostRun run, bool isCanceled) => run switch
+    {
+        { HasFailed: false } => "",
+        _ when isCanceled || run.Stopping.IsCancellationRequested => "canceled",
+        _ => "failed",
+    };
 
     private static string Variables(HostRun run, bool isHeld, string? seen)
     {

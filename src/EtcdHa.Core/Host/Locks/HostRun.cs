@@ -11,4 +11,7 @@ internal sealed record HostRun(RunIdentity Identity, OperationLog Log)
 
     /// <summary>Whether the run has failed although all its scripts succeeded, for example because etcd did not become healthy.</summary>
     public bool HasFailed { get; set; }
+
+    /// <summary>Canceled by Ctrl+C. The journal then records the run as stopped, even if no script was running on the host.</summary>
+    public CancellationToken Stopping { get; set; }
 }

@@ -63,6 +63,7 @@ internal static class RunJournalReader
                 _ when alive is not null => EtcdRunState.Running,
                 null => EtcdRunState.Interrupted,
                 _ when steps.Any(s => s.EndedAt is null) || fields.ContainsKey("stopped") => EtcdRunState.Stopped,
+                _ when fields.ContainsKey("canceled") => EtcdRunState.Stopped,
                 _ when steps.All(s => s.Succeeded) && !fields.ContainsKey("failed") => EtcdRunState.Completed,
                 _ => EtcdRunState.Failed,
             };

@@ -212,7 +212,7 @@ public abstract class ClusterCommand : MemberCommand
                 }
 
                 cluster.Hosts.ThrowIfUnusable(member);
-                HostRun? run = IsDryRun ? null : cluster.RunOf(ThisRun.On(cluster.Topology)) with { Log = output.Log };
+                HostRun? run = IsDryRun ? null : cluster.RunOf(ThisRun.On(cluster.Topology)) with { Log = output.Log, Stopping = token };
                 await using HostSession session = await HostSession.OpenAsync(cluster.Connector, target, run, token, output.Log);
                 try
                 {

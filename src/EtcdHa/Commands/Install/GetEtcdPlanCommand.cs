@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
@@ -52,9 +53,23 @@ public sealed class GetEtcdPlanCommand : ClusterCommand
     {
         var planner = new ClusterPlanner(cluster.Context);
         PlanningResult planned = await planner.PlanAsync(cluster.Request(new() { StaleData = StaleData }), cancellationToken);
-        if (planned.CompletePlan is { } plan)
+        if (planned.CompletePlan is not { } plan)
         {
-            cluster.Pipeline.WriteObject(plan);
+            return;
         }
+
+        // The plan is still useful on hosts that fail the preflight, so their errors become its warnings.
+        List<string> warnings = [.. plan.Warnings];
+        ClusterContext context = cluster.Context.With(plan.Topology) with
+        {
+            Settings = cluster.Context.Settings with { IsDryRun = true },
+            Events = cluster.Events with { Warning = warnings.Add, HostFailed = (_, error) => warnings.Add(error.Message) },
+        };
+        if (!plan.IsEmpty && InstallPreflight.Of(context, planned.Request, anyData: false, planned.Facts) is { } preflight)
+        {
+            await preflight(cancellationToken);
+        }
+
+        cluster.Pipeline.WriteObject(plan with { Warnings = warnings });
     }
 }

@@ -1,11 +1,15 @@
 using EtcdHa.Async;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host;
 
 namespace EtcdHa.Commands;
 
 /// <summary>Keeps a health check of some members from looking like a check of the whole cluster.</summary>
 internal static class HealthCoverage
 {
+    private static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(15);
+
     /// <summary>Adds a row for each member that has dropped out, and names the members that the operator has not selected.</summary>
     public static EtcdEndpointHealth[] Complete(EtcdEndpointHealth[] rows, IEnumerable<EtcdFailedMember> failedEarlier, IPipeline pipeline)
     {
@@ -35,5 +39,25 @@ internal static class HealthCoverage
         }
 
         return [.. covered];
+    }
+
+    /// <summary>Returns an error if the selected members of a new cluster wait for others that are not installed; otherwise null.</summary>
+    public static async Task<EtcdHaException?> TooFewStartedAsync(
+        EtcdEndpointHealth[] rows, IReadOnlyDictionary<EtcdTopology, ClusterHosts> hosts, CancellationToken cancellationToken)
+    {
+        if (Array.Find(rows, row => !row.Healthy) is not { Topology: { ClusterId: null } topology } waiting
+            || !hosts.TryGetValue(topology, out ClusterHosts? cluster))
+        {
+            return null;
+        }
+
+        EtcdMember[] others = [.. topology.Members.Where(member => waiting.UncheckedMembers.Contains(member.Name))];
+        HostEtcd?[] found = await Task.WhenAll(
+            others.Select(member => cluster.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTimeout, cancellationToken)));
+        EtcdMember[] absent = [.. others.Where((_, i) => found[i] is { MayRun: false })];
+        int size = topology.Members.Count;
+        return QuorumRule.IsMajority(size - absent.Length, size) ? null : new EtcdClusterException(
+            EtcdError.TooFewMembersStarted, topology, size - absent.Length, size, QuorumRule.MajorityOf(size),
+            string.Join(", ", absent.AsEnumerable()));
     }
 }

@@ -243,7 +243,9 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             }
 
             RecordFirstBuilds(rows, pipeline);
-            Report(HealthCoverage.Complete(Explained([.. rows]), FailedEarlier, pipeline), watches, pipeline);
+            EtcdEndpointHealth[] all = HealthCoverage.Complete(Explained([.. rows]), FailedEarlier, pipeline);
+            EtcdHaException? tooFew = _waits ? await HealthCoverage.TooFewStartedAsync(all, hosts, cancellationToken) : null;
+            Report(all, watches, tooFew, pipeline);
         }
         finally
         {
@@ -288,7 +290,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
                 if (built.ClusterId is not null)
                 {
                     bool isComplete = cluster.Count(row => row.Healthy) == built.Members.Count;
-                    pipeline.WriteHost(FirstInstallation.NextSteps(built, staging, isComplete, canBootstrap: true), Activity);
+                    EtcdMember[] skipped = [.. topology.Members.Except(cluster.Select(row => row.Member!))];
+                    pipeline.WriteHost(FirstInstallation.NextSteps(built, staging, isComplete, canBootstrap: true, skipped), Activity);
                 }
             }
             catch (EtcdHaException e)
@@ -313,7 +316,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             : [.. rows.GroupBy(row => row.Topology!, ReferenceEqualityComparer.Instance)
                 .SelectMany(cluster => BootstrapIds.Explain((EtcdTopology)cluster.Key!, [.. cluster]))];
 
-    private void Report(EtcdEndpointHealth[] rows, Dictionary<EtcdTopology, StartWatch> watches, IPipeline pipeline)
+    private void Report(EtcdEndpointHealth[] rows, Dictionary<EtcdTopology, StartWatch> watches, EtcdHaException? tooFew, IPipeline pipeline)
     {
         foreach (EtcdEndpointHealth row in rows.Where(r => r.Warning.Length > 0))
         {
@@ -360,7 +363,7 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         string reasons = string.Join("; ", rows.Where(r => !r.Healthy).Select(r => $"{r.Member}: {r.Error}"));
         EtcdHaException error = FailedEarlier.Count > 0
             ? new EtcdClusterException(EtcdError.MembersDroppedOut, string.Join(", ", FailedEarlier)) { Subject = rows[0].Topology }
-            : new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology };
+            : tooFew ?? new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology };
         Verdict.IsExplained = true;
         pipeline.WriteError(ErrorRecords.From(error, null));
     }
