@@ -78,7 +78,7 @@
         'Test-EtcdQuorum'
         'Test-EtcdSnapshot'
         'Uninstall-EtcdCluster'
-        'Uninstall-EtcdMember'
+        'Clear-EtcdHost'
         'Unlock-EtcdHost'
         'Unprotect-EtcdSnapshot'
         'Unregister-EtcdBackupSchedule'

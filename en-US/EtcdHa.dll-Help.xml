@@ -3490,7 +3490,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The destination is /etc/kubernetes/pki, unless you specify -CertificatesDirectory. The files are owned by root. The CA key is never copied. Each file is uploaded, verified, and then renamed to its final name. Files that are up to date are not changed.</maml:para>
+      <maml:para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The destination is /etc/kubernetes/pki, unless you specify -CertificatesDir. The files are owned by root. The CA key is never copied. Each file is uploaded, verified, and then renamed to its final name. Files that are up to date are not changed.</maml:para>
       <maml:para>The staging folder has one API server client certificate for each member. An API server can use any of these certificates. The cmdlet copies the first member's certificate, unless you select another member with -Member. Before connecting to a host, the cmdlet checks the certificate's chain, private key, validity period and key usage.</maml:para>
       <maml:para>After Import-EtcdCluster or Remove-EtcdStaging, the staging folder has no private keys. The cmdlet then reads the key from the member's host, and does not save it on the workstation.</maml:para>
       <maml:para>If a host already has a different etcd CA certificate, the cmdlet refuses to change that host, because the host's API server might use another etcd cluster. Use -ReplaceCa to overwrite the CA certificate.</maml:para>
@@ -12673,7 +12673,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Allow cgroup v1 ----------</maml:title>
-        <dev:code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KubeletSetting @{ failCgroupV1 = $false } | Install-EtcdKubeletService</dev:code>
+        <dev:code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KubeletSettings @{ failCgroupV1 = $false } | Install-EtcdKubeletService</dev:code>
         <dev:remarks>
           <maml:para>Sets failCgroupV1 to false. Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</maml:para>
           <maml:para></maml:para>
@@ -16245,7 +16245,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Define a member with an IPv6 address ----------</maml:title>
-        <dev:code>New-EtcdMember infra0 fd00:10::6 -ServerCertSan infra0.example.com</dev:code>
+        <dev:code>New-EtcdMember infra0 fd00:10::6 -ServerCertSans infra0.example.com</dev:code>
         <dev:remarks>
           <maml:para>The member's server certificate will be valid for infra0.example.com as well as for the IPv6 address.</maml:para>
           <maml:para></maml:para>
@@ -16253,7 +16253,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Expose metrics on the member's address ----------</maml:title>
-        <dev:code>New-EtcdMember infra0 10.0.0.6 -ExtraArg 'listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381'</dev:code>
+        <dev:code>New-EtcdMember infra0 10.0.0.6 -ExtraArgs 'listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381'</dev:code>
         <dev:remarks>
           <maml:para>Prometheus can then read the metrics from outside the host. The kubelet's probes still use the first URL, http://127.0.0.1:2381.</maml:para>
           <maml:para></maml:para>
@@ -18625,7 +18625,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Keep the topology in a file ----------</maml:title>
-        <dev:code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KeyAlgorithm ECDSA-P256 | Export-EtcdTopology ./etcd.yaml</dev:code>
+        <dev:code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -EncryptionAlgorithm ECDSA-P256 | Export-EtcdTopology ./etcd.yaml</dev:code>
         <dev:remarks>
           <maml:para>Saves the topology to a file that you can edit and store in git.</maml:para>
           <maml:para></maml:para>
@@ -20221,7 +20221,7 @@
       <maml:para>On the member's host, the cmdlet moves the etcd manifest out of the manifest folder and waits for etcd to exit. It then renames the certificates, the kubelet files and the etcd data. Nothing is deleted. If the host is unreachable, the cmdlet reports that it could not uninstall the member. In that case, do not bring the host back online with its old etcd installation.</maml:para>
       <maml:para>A healthy member is stopped before it is removed from etcd's member list, so that it can finish its pending requests. If stopping the member would break the quorum, as in a cluster of two, the cmdlet writes a warning and removes the member while it is still running. If the command is interrupted after the stop but before the removal, run the command again to finish the removal. To keep the member instead, run Start-EtcdMember.</maml:para>
       <maml:para>If the member's host stores the CA key, the cmdlet sets the topology's caKeyHost field to none. In that case, the staging folder must have a copy of the CA key, or the cmdlet refuses the removal.</maml:para>
-      <maml:para>To uninstall a member from its host but keep it in the member list, use Uninstall-EtcdMember.</maml:para>
+      <maml:para>To uninstall a member from its host but keep it in the member list, use Clear-EtcdHost.</maml:para>
       <maml:para>To remove a member that is not in the topology, use -MemberId with the ID that Get-EtcdMember shows. The cmdlet does not change the host of such a member.</maml:para>
       <maml:para>The cmdlet's output contains the new topology. The topology file and the staging folder are also updated. Afterwards, run Update-EtcdExternalConfig to remove the member from the API servers' list of etcd endpoints.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
@@ -25109,7 +25109,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Restore from a snapshot after all hosts were reinstalled ----------</maml:title>
-        <dev:code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./prod-2026-12-23.db -ClusterName prod</dev:code>
+        <dev:code>Restore-EtcdCluster ./etcd.yaml -BackupPath ./prod-2026-12-23.db -ClusterName prod</dev:code>
         <dev:remarks>
           <maml:para>Prompts for confirmation and finishes when all members are healthy with the data of the snapshot.</maml:para>
           <maml:para></maml:para>
@@ -25117,7 +25117,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Restore the newest backup in a folder ----------</maml:title>
-        <dev:code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod</dev:code>
+        <dev:code>Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod</dev:code>
         <dev:remarks>
           <maml:para>Chooses the backup with the newest data of the cluster's timeline. The restore records the new cluster ID in etcd.yaml.</maml:para>
           <maml:para></maml:para>
@@ -25133,7 +25133,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 4: Roll back a running cluster ----------</maml:title>
-        <dev:code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod -Rollback</dev:code>
+        <dev:code>Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod -Rollback</dev:code>
         <dev:remarks>
           <maml:para>Saves a snapshot of the current data, and then replaces the data with the newest backup in the folder.</maml:para>
           <maml:para></maml:para>
@@ -25141,7 +25141,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 5: Rebuild a cluster from a backup folder alone ----------</maml:title>
-        <dev:code>Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Address infra0=10.0.1.6, infra1=10.0.1.7, infra2=10.0.1.8</dev:code>
+        <dev:code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Address infra0=10.0.1.6, infra1=10.0.1.7, infra2=10.0.1.8</dev:code>
         <dev:remarks>
           <maml:para>Creates etcd.yaml and a staging folder with a new CA, and points the API servers at the new hosts.</maml:para>
           <maml:para></maml:para>
@@ -25157,7 +25157,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 7: Create a copy for a drill ----------</maml:title>
-        <dev:code>Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -CopyName drill -Address infra0=10.0.2.6</dev:code>
+        <dev:code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -CopyName drill -Address infra0=10.0.2.6</dev:code>
         <dev:remarks>
           <maml:para>Creates the cluster drill with one member, and its topology in ./drill/etcd.yaml.</maml:para>
           <maml:para></maml:para>
@@ -30801,7 +30801,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cluster stops, and clients can no longer reach it. The cmdlet does not delete the manifests, certificates, kubeadm configuration files or data directories. It adds a UTC time stamp to their names, so you can recover them. To uninstall only some members while keeping the quorum, use Uninstall-EtcdMember.</maml:para>
+      <maml:para>The cluster stops, and clients can no longer reach it. The cmdlet does not delete the manifests, certificates, kubeadm configuration files or data directories. It adds a UTC time stamp to their names, so you can recover them. To uninstall only some members while keeping the quorum, use Clear-EtcdHost.</maml:para>
       <maml:para>The cmdlet also works on a cluster that is only partly installed. If the cluster is already uninstalled, the cmdlet reports the status Unchanged. The staging folder is kept; use Remove-EtcdStaging to remove it.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
@@ -31162,7 +31162,7 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Uninstall-EtcdMember</command:name>
+      <command:name>Clear-EtcdHost</command:name>
       <command:verb>Uninstall</command:verb>
       <command:noun>EtcdMember</command:noun>
       <maml:description>
@@ -31179,7 +31179,7 @@
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
-        <maml:name>Uninstall-EtcdMember</maml:name>
+        <maml:name>Clear-EtcdHost</maml:name>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
@@ -31530,7 +31530,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Uninstall one member ----------</maml:title>
-        <dev:code>Uninstall-EtcdMember ./etcd.yaml -Member infra2</dev:code>
+        <dev:code>Clear-EtcdHost ./etcd.yaml -Member infra2</dev:code>
         <dev:remarks>
           <maml:para>Shows the effect on the quorum and prompts for confirmation. The output includes the new paths of the renamed files.</maml:para>
           <maml:para></maml:para>
@@ -31538,7 +31538,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Preview the changes ----------</maml:title>
-        <dev:code>Uninstall-EtcdMember ./etcd.yaml -Member infra2 -WhatIf</dev:code>
+        <dev:code>Clear-EtcdHost ./etcd.yaml -Member infra2 -WhatIf</dev:code>
         <dev:remarks>
           <maml:para>Inspects the hosts and changes nothing.</maml:para>
           <maml:para></maml:para>

@@ -103,5 +103,5 @@
   - href: Unlock-EtcdHost.md
 - name: Uninstall
   items:
-  - href: Uninstall-EtcdMember.md
+  - href: Clear-EtcdHost.md
   - href: Uninstall-EtcdCluster.md

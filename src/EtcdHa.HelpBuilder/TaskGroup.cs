@@ -115,7 +115,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link B
             "Uninstall",
             ["docs/operations.md"],
             new("Operating etcd clusters for Kubernetes", Operating),
-            ["Uninstall-EtcdMember", "Uninstall-EtcdCluster"]),
+            ["Clear-EtcdHost", "Uninstall-EtcdCluster"]),
         new("Other", [], new("Operating etcd clusters for Kubernetes", Operating), []),
     ];
 

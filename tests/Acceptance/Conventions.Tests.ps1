@@ -15,7 +15,7 @@ Describe 'The cmdlets' {
     It 'accept members as strings, and from a CSV file through New-EtcdMember' {
         "$($topology.Members)" | Should -Be 'infra0 infra1 infra2'
         $topology.Members[1].Address | Should -Be '10.0.0.7'
-        New-EtcdMember infra0 10.0.0.6 -ServerCertSan a.example, b.example | Export-Csv members.csv
+        New-EtcdMember infra0 10.0.0.6 -ServerCertSans a.example, b.example | Export-Csv members.csv
         $read = Import-Csv members.csv | New-EtcdMember
         $read.ServerCertSans | Should -Be 'a.example', 'b.example'
     }
@@ -58,7 +58,7 @@ Describe 'The cmdlets' {
     }
 
     It 'accept extra arguments as hashtables or in command-line syntax' {
-        $with = New-EtcdTopology infra0=10.0.0.6 -ExtraArg @{ 'quota-backend-bytes' = 8GB }, @{ 'pre-vote' = $true }, '--max-wals=7'
+        $with = New-EtcdTopology infra0=10.0.0.6 -ExtraArgs @{ 'quota-backend-bytes' = 8GB }, @{ 'pre-vote' = $true }, '--max-wals=7'
         "$($with.ExtraArgs)" | Should -Be 'quota-backend-bytes=8589934592 pre-vote=true max-wals=7'
     }
 
@@ -98,12 +98,12 @@ Describe 'Tab completion' {
     }
 
     It 'offers <Expected> for <Line>' -ForEach @(
-        @{ Line = 'New-EtcdTopology -ExtraArg quota'; Expected = 'quota-backend-bytes=' }
+        @{ Line = 'New-EtcdTopology -ExtraArgs quota'; Expected = 'quota-backend-bytes=' }
         @{ Line = 'New-EtcdTopology -KubernetesVersion v1.33.1 -ImageTag '; Expected = '3.5.21-0' }
         @{ Line = 'New-EtcdTopology -ContainerRuntimeEndpoint '; Expected = 'unix:///run/containerd/containerd.sock' }
         @{ Line = 'Test-EtcdClusterHealth ./etcd.yaml -From '; Expected = '10.0.0.7' }
         @{ Line = 'Get-EtcdSshHostKey -SshTarget 10.'; Expected = '10.0.0.8' }
-        @{ Line = 'New-EtcdTopology -KeyAlgorithm '; Expected = 'EcdsaP256' }
+        @{ Line = 'New-EtcdTopology -EncryptionAlgorithm '; Expected = 'EcdsaP256' }
         @{ Line = 'New-EtcdTopology -HostKeyPolicy '; Expected = 'AcceptNew' }
     ) {
         Get-Completion $Line | Should -Contain $Expected

@@ -7,7 +7,7 @@ BeforeDiscovery {
     $missing = [ordered] @{
         '(Test|Update)-EtcdExternalConfig|(?<!=)10\.0\.0\.10|-Phase TrustBoth' = 'a control plane'
         'registry\.example|crio\.sock'                                        = 'a registry or CRI-O'
-        '-ExcludeCaKey|-KubeletSetting|old\.yaml|clusters/'                   = 'another cluster'
+        '-ExcludeCaKey|-KubeletSettings|old\.yaml|clusters/'                   = 'another cluster'
         ':2222|lab_ssh_config|/etcd -Host|EtcdCluster ubuntu'                 = 'another sshd, SSH configuration or key'
         'Get-Credential|Restart-Computer|signed|openssl|safe\.(crt|key)'      = 'a person, or a certificate from outside the module'
         '-Generator Kubeadm|EtcdImage.* -From|Flags115'                       = 'kubeadm or an old kubelet'

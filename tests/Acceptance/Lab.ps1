@@ -13,7 +13,7 @@ function New-LabTopology {
     $tag = ($env:ETCDHA_LAB_IMAGES -split ' ' -match '/etcd:3\.5\.' | Select-Object -Last 1) -replace '.*:'
     $hosts = $env:ETCDHA_LAB_HOSTS -split ' ' | Select-Object -First 3
     $hosts | ForEach-Object { $name, $address = $_ -split '='; New-EtcdMember $name $address } |
-        New-EtcdTopology -KubernetesVersion v1.33.13 -ImageTag $tag -KeyAlgorithm ECDSA-P256 -SshUser ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile $env:ETCDHA_LAB_KNOWN_HOSTS @args
+        New-EtcdTopology -KubernetesVersion v1.33.13 -ImageTag $tag -EncryptionAlgorithm ECDSA-P256 -SshUser ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile $env:ETCDHA_LAB_KNOWN_HOSTS @args
 }
 
 # Runs a lab command, such as off, on, reset or ssh.

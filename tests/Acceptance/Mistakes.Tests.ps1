@@ -44,7 +44,7 @@ BeforeAll {
 Describe 'An edited file in the staging folder' -Tag Core {
     BeforeEach {
         Push-Location (New-Item -ItemType Directory (Join-Path $TestDrive (New-Guid)))
-        New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8 -KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 | Export-EtcdTopology ./etcd.yaml
+        New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8 -KubernetesVersion v1.33.13 -EncryptionAlgorithm ECDSA-P256 | Export-EtcdTopology ./etcd.yaml
         $null = New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdStaticPodManifest
     }
 

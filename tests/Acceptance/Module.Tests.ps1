@@ -31,7 +31,7 @@ Describe 'The module' -Tag Core {
 
     It 'completes the Kubernetes versions and key algorithms' {
         (TabExpansion2 'New-EtcdTopology -KubernetesVersion v1.36').CompletionMatches.CompletionText | Should -Contain 'v1.36.5'
-        (TabExpansion2 'New-EtcdTopology -KeyAlgorithm E').CompletionMatches | Should -Not -BeNullOrEmpty
+        (TabExpansion2 'New-EtcdTopology -EncryptionAlgorithm E').CompletionMatches | Should -Not -BeNullOrEmpty
     }
 }
 
@@ -81,7 +81,7 @@ Describe 'Invalid input' {
     }
 
     It 'is refused if the CA certificate is a leaf certificate, or the key belongs to another certificate' {
-        $set = New-EtcdMember a 10.0.0.6 | New-EtcdTopology -KeyAlgorithm ECDSA-P256 -WarningAction SilentlyContinue | New-EtcdCertificateSet -StagingPath (Join-Path $TestDrive 'staging')
+        $set = New-EtcdMember a 10.0.0.6 | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 -WarningAction SilentlyContinue | New-EtcdCertificateSet -StagingPath (Join-Path $TestDrive 'staging')
         $server = $set.Certificates | Where-Object Name -EQ 'etcd/server'
         $ca = Join-Path $set.StagingPath 'pki/etcd/ca.crt'
         $other = Join-Path $TestDrive 'other'

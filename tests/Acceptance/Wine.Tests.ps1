@@ -125,7 +125,7 @@ catch { `$_ | Get-Error | Out-File error.txt }
         Invoke-OnWindows {
             $backup = (Get-ChildItem backups -Filter *.db -Recurse | Sort-Object LastWriteTime)[0].FullName
             $null = $topology |
-                Restore-EtcdCluster -Rollback -SnapshotPath $backup -ClusterName "$topology" -StagingPath staging -Confirm:$false
+                Restore-EtcdCluster -Rollback -BackupPath $backup -ClusterName "$topology" -StagingPath staging -Confirm:$false
         }
         Invoke-Etcdctl get kept --print-value-only | Should -Be 'before-the-backup'
     }

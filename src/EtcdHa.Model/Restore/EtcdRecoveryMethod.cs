@@ -15,7 +15,7 @@ public enum EtcdRecoveryMethod
     /// <summary>Re-create the cluster from the data of one surviving member: <c>Restore-EtcdCluster -FromMember</c>.</summary>
     RestoreFromMember,
 
-    /// <summary>Re-create the cluster from a snapshot: <c>Restore-EtcdCluster -SnapshotPath</c>.</summary>
+    /// <summary>Re-create the cluster from a snapshot: <c>Restore-EtcdCluster -BackupPath</c>.</summary>
     RestoreFromSnapshot,
 
     /// <summary>No data is available to recover from.</summary>

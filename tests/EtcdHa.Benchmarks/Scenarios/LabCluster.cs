@@ -40,7 +40,7 @@ internal sealed class LabCluster
     public Task DescribeAsync() => _bench.Warm.RunAsync($$"""
         $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY;
         {{string.Join(", ", Members.Select((m, i) => $"(New-EtcdMember {m.Name} {m.Address} -SshTarget {_ssh[i].Host}:{_ssh[i].Port})"))}} |
-        New-EtcdTopology -Name benchmark -KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -KeyAlgorithm ECDSA-P256
+        New-EtcdTopology -Name benchmark -KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -EncryptionAlgorithm ECDSA-P256
         -SshUser ubuntu {{KeyFiles}} -InitialClusterToken benchmark |
         Export-EtcdTopology {{Folder}}/etcd.yaml -Force
         """);

@@ -79,5 +79,5 @@ internal static class Recovery
     }
 
     private static string Restore(LabCluster cluster) => $"{cluster.Topology} | Restore-EtcdCluster -ClusterName benchmark "
-        + $"-SnapshotPath {cluster.Folder}/backups/snapshot.db -Confirm:$false";
+        + $"-BackupPath {cluster.Folder}/backups/snapshot.db -Confirm:$false";
 }

@@ -10,12 +10,12 @@ public abstract class CommandTest : IDisposable
 {
     /// <summary>The three members of the kubeadm guide, with a fast key algorithm.</summary>
     protected const string Topology =
-        "0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256";
+        "0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256";
 
     /// <summary>Three members whose SSH port refuses connections, for a command that tries to connect.</summary>
     protected const string WithoutSsh =
         "0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 1)\" } "
-        + "| New-EtcdTopology -KeyAlgorithm ECDSA-P256";
+        + "| New-EtcdTopology -EncryptionAlgorithm ECDSA-P256";
 
     /// <summary>Stages the kubeadm configs, the CA and the certificates of <c>$topology</c> in the default staging folder.</summary>
     protected const string Stage =

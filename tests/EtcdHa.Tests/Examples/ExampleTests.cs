@@ -31,7 +31,7 @@ public sealed class ExampleTests : CommandTest
         Folder.WriteIdentity("id_rsa");
         Run(
             "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" "
-            + "-SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -KeyAlgorithm ECDSA-P256 -IdentityFile ./id_rsa");
+            + "-SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 -IdentityFile ./id_rsa");
         Run(
             "$topology | Export-EtcdTopology ./etcd.yaml; $topology | New-EtcdKubeadmConfig "
             + "| New-EtcdCertificateAuthority | New-EtcdCertificateSet");

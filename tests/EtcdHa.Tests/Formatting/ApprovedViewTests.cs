@@ -239,7 +239,7 @@ public sealed class ApprovedViewTests
                 Revision = 48100,
                 WrittenAt = Now.AddHours(-5),
                 DataLoss = "writes made since the snapshot (after revision 48100, up to at least 48213)",
-                Command = $"$topology | Restore-EtcdCluster -SnapshotPath '{Snapshot}' -ClusterName 'production'",
+                Command = $"$topology | Restore-EtcdCluster -BackupPath '{Snapshot}' -ClusterName 'production'",
             },
             new EtcdRecoveryOption { Topology = Topology, Method = EtcdRecoveryMethod.None, Source = "infra2", AvailableData = "no data" },
         ],

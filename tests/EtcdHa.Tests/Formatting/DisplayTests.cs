@@ -33,8 +33,8 @@ public sealed class DisplayTests : IDisposable
     public void The_views_of_a_topology_and_its_members_show_no_password()
     {
         string shown = string.Concat(_session.Invoke("""
-            $member = New-EtcdMember infra0 10.0.0.6 -ExtraArg discovery-user=root:sesame
-            $topology = New-EtcdTopology $member -ExtraArg discovery-password=sesame -ExtraEnv GOGC=50, A_TOKEN=sesame
+            $member = New-EtcdMember infra0 10.0.0.6 -ExtraArgs discovery-user=root:sesame
+            $topology = New-EtcdTopology $member -ExtraArgs discovery-password=sesame -ExtraEnvs GOGC=50, A_TOKEN=sesame
             $topology, $member | ForEach-Object { $_ | Out-String -Width 200 }
             """).Output);
 

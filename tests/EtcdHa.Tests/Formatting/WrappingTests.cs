@@ -17,7 +17,7 @@ public sealed class WrappingTests : CommandTest
     [InlineData("/home/ada/clusters/production-eu/etcd-staging/snapshots/production-20261218T120000Z.db")]
     public void A_long_command_can_be_copied(string path)
     {
-        string command = $"$topology | Restore-EtcdCluster -SnapshotPath '{path}' -ClusterName 'production'";
+        string command = $"$topology | Restore-EtcdCluster -BackupPath '{path}' -ClusterName 'production'";
 
         string copied = Shown(Option with { Command = command }).Split("Command:")[1];
 

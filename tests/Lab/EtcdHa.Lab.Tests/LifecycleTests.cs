@@ -36,7 +36,7 @@ public sealed class LifecycleTests(OwnClusters clusters)
         Assert.True(folder.Succeed("T | Backup-EtcdCluster ./backups").As<EtcdBackup>().Single().IsVerified);
         hosts[0].Ctl("ctl put kept after-the-backup");
         MemberData.LoseHost(members);
-        folder.Succeed("T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName \"$(T)\"");
+        folder.Succeed("T | Restore-EtcdCluster -BackupPath ./backups -ClusterName \"$(T)\"");
 
         Assert.All(members, host => Assert.Equal("before-the-backup", host.Kept()));
         Assert.All(members, host => host.Ctl("ctl put probe 2"));

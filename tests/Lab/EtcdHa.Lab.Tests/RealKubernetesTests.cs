@@ -52,7 +52,7 @@ public sealed class RealKubernetesTests
                 apiServer = controlPlane.ApiServerProcess();
                 MemberData.LoseHost(hosts[0], hosts[1], spare);
             });
-            folder.Succeed("T | Restore-EtcdCluster -SnapshotPath $backup.Snapshot.Path -ClusterName 'infra0,infra1,infra3'");
+            folder.Succeed("T | Restore-EtcdCluster -BackupPath $backup.Snapshot.Path -ClusterName 'infra0,infra1,infra3'");
         });
 
         Assert.NotEqual(apiServer, controlPlane.ApiServerProcess());
@@ -133,7 +133,7 @@ public sealed class RealKubernetesTests
         shop.DeleteDeployment();
         string scheduler = hosts[1].Root("pgrep -x kube-scheduler");
 
-        folder.Succeed("T | Restore-EtcdCluster -SnapshotPath ./shop.db -ClusterName infra0 -Rollback", TimeSpan.FromMinutes(10));
+        folder.Succeed("T | Restore-EtcdCluster -BackupPath ./shop.db -ClusterName infra0 -Rollback", TimeSpan.FromMinutes(10));
 
         shop.RequireDeploymentSurvivesRelabeling();
         Assert.NotEqual(scheduler, hosts[1].Root("pgrep -x kube-scheduler"));
@@ -156,7 +156,7 @@ public sealed class RealKubernetesTests
         controlPlane.Kubectl("create configmap newer");
 
         string apiServer = controlPlane.ApiServerProcess();
-        folder.Succeed($"{Restore} -SnapshotPath ./backups -CopyName drill -Address infra0={spare.Address}", timeout);
+        folder.Succeed($"{Restore} -BackupPath ./backups -CopyName drill -Address infra0={spare.Address}", timeout);
         spare.RunApiServerLike(controlPlane);
         Assert.Equal(["in-the-backup"], ConfigMaps(spare));
         Assert.Equal(["newer"], ConfigMaps(controlPlane));
@@ -164,15 +164,15 @@ public sealed class RealKubernetesTests
         spare.Root("rm /etc/kubernetes/manifests/kube-apiserver.yaml");
         MemberData.LoseHost(spare);
 
-        folder.Succeed($"$rollback = T | {Restore} -SnapshotPath ./backups -Rollback", timeout);
+        folder.Succeed($"$rollback = T | {Restore} -BackupPath ./backups -Rollback", timeout);
         Assert.Equal(["in-the-backup"], ConfigMaps(controlPlane));
-        folder.Succeed($"T | {Restore} -SnapshotPath $rollback.Details.UndoSnapshotPath -Rollback", timeout);
+        folder.Succeed($"T | {Restore} -BackupPath $rollback.Details.UndoSnapshotPath -Rollback", timeout);
         Assert.Equal(["newer"], ConfigMaps(controlPlane));
 
         // Only the backup folder is left. The new cluster has a new CA, and one member has a new address.
         MemberData.LoseHost(hosts[0], hosts[1], hosts[2]);
         folder.Succeed("Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force");
-        folder.Succeed($"{Restore} -SnapshotPath ./backups -Address infra2={spare.Address}", timeout);
+        folder.Succeed($"{Restore} -BackupPath ./backups -Address infra2={spare.Address}", timeout);
         Assert.Equal(["in-the-backup"], ConfigMaps(controlPlane));
         folder.RequireNoDrift();
 
@@ -190,7 +190,7 @@ public sealed class RealKubernetesTests
     [LabFact]
     public void A_rollback_across_an_encryption_key_change_is_refused_and_can_be_undone_if_it_was_forced()
     {
-        const string Rollback = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName infra0 -Rollback";
+        const string Rollback = "T | Restore-EtcdCluster -BackupPath ./backups -ClusterName infra0 -Rollback";
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
         LabHost controlPlane = hosts[1];
         using var lab = RealLab.Start();
@@ -262,7 +262,7 @@ public sealed class RealKubernetesTests
     [LabFact]
     public void A_restore_starts_a_crashing_API_server_and_reports_a_stopped_kubelet()
     {
-        const string Restore = "T | Restore-EtcdCluster -SnapshotPath $backup.Snapshot.Path -ClusterName infra0 -HealthTimeout 90";
+        const string Restore = "T | Restore-EtcdCluster -BackupPath $backup.Snapshot.Path -ClusterName infra0 -HealthTimeout 90";
         const string Stop = "systemctl stop kubelet; pkill -9 -x kube-apiserver";
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
         LabHost member = hosts[0];

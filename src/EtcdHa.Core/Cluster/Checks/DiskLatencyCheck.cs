@@ -92,7 +92,7 @@ internal static class DiskLatencyCheck
     private static string Remedy(double milliseconds)
     {
         int heartbeat = Math.Clamp((int)Math.Ceiling(milliseconds * 3 / 100) * 100, 200, 5000);
-        return "Put the data directory on a dedicated SSD. If that is not possible, use New-EtcdTopology -ExtraArg "
+        return "Put the data directory on a dedicated SSD. If that is not possible, use New-EtcdTopology -ExtraArgs "
             + string.Create(CultureInfo.InvariantCulture, $"heartbeat-interval={heartbeat}, election-timeout={10 * heartbeat}.");
     }
 

@@ -16,7 +16,7 @@ internal sealed class Proposals(ClusterFacts facts)
     public const string RepairCmdlet = "Repair-EtcdMember";
     public const string LongerTimeout = "run Get-EtcdCluster with a longer -Timeout";
     public const string RestoreCmdlet = "Restore-EtcdCluster";
-    public const string UninstallCmdlet = "Uninstall-EtcdMember";
+    public const string UninstallCmdlet = "Clear-EtcdHost";
     public const string SourceCluster = "SourceCluster";
 
     private const string ConfirmsMemberList = "ConfirmMemberList";

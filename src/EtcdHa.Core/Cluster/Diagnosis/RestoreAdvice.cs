@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class RestoreAdvice
 {
     public const string FromMember = "FromMember";
-    public const string SnapshotPath = "SnapshotPath";
+    public const string SnapshotPath = "BackupPath";
     public const string CannotRegainQuorum = "the members cannot regain the quorum";
 
     /// <summary>Returns the restore commands, or the step that must come before a restore.</summary>

@@ -178,7 +178,7 @@ internal sealed class KubeadmConfigReader
         {
             _warnings.Add(
                 $"{_source}: kubeadm patches are not imported. If a patch adds etcd flags or environment variables, "
-                + "set them with -ExtraArg and -ExtraEnv.");
+                + "set them with -ExtraArgs and -ExtraEnvs.");
         }
 
         if (_unused.Count > 0)

@@ -84,7 +84,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
 
     /// <summary>The key algorithm of the new CA, such as ECDSA-P256. The other certificates use the algorithm in the topology.</summary>
     [Parameter(ParameterSetName = Forward), KeyAlgorithmTransformation, PSDefaultValue(Help = "from the topology")]
-    public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
+    public EtcdKeyAlgorithm? EncryptionAlgorithm { get; set; }
 
     /// <summary>Skips the etcd snapshot that the cmdlet normally saves as a precaution before it rotates the CA.</summary>
     [Parameter(ParameterSetName = Forward)]
@@ -139,5 +139,5 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new CaRotationProcedure(
         context,
-        new() { IsRollback = Undo, Phase = Phase, SkipSnapshot = SkipSnapshot, KeyAlgorithm = KeyAlgorithm, KnownClients = KnownClient });
+        new() { IsRollback = Undo, Phase = Phase, SkipSnapshot = SkipSnapshot, KeyAlgorithm = EncryptionAlgorithm, KnownClients = KnownClient });
 }

@@ -19,12 +19,12 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Define a member with an IPv6 address</summary>
-/// <code>New-EtcdMember infra0 fd00:10::6 -ServerCertSan infra0.example.com</code>
+/// <code>New-EtcdMember infra0 fd00:10::6 -ServerCertSans infra0.example.com</code>
 /// <para>The member's server certificate will be valid for infra0.example.com as well as for the IPv6 address.</para>
 /// </example>
 /// <example>
 /// <summary>Expose metrics on the member's address</summary>
-/// <code>New-EtcdMember infra0 10.0.0.6 -ExtraArg 'listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381'</code>
+/// <code>New-EtcdMember infra0 10.0.0.6 -ExtraArgs 'listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381'</code>
 /// <para>Prometheus can then read the metrics from outside the host. The kubelet's probes still use the first URL,
 /// http://127.0.0.1:2381.</para>
 /// </example>
@@ -94,29 +94,29 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     /// <summary>
     /// Additional subject alternative names (SANs) for the server certificate: IP addresses, DNS names or wildcard names.
     /// </summary>
-    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ServerCertSans"), CsvCell]
-    public string[]? ServerCertSan { get; set; }
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ServerCertSan"), CsvCell]
+    public string[]? ServerCertSans { get; set; }
 
     /// <summary>Additional subject alternative names (SANs) for the peer certificate.</summary>
-    [Parameter(ValueFromPipelineByPropertyName = true), Alias("PeerCertSans"), CsvCell]
-    public string[]? PeerCertSan { get; set; }
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("PeerCertSan"), CsvCell]
+    public string[]? PeerCertSans { get; set; }
 
     /// <summary>
     /// Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' =
     /// 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. These arguments are added after the topology's extra arguments. If the topology sets
     /// an argument with the same name, the member's value is used.
     /// </summary>
-    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ExtraArgs")]
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ExtraArg")]
     [ArgumentCompleter(typeof(EtcdFlagCompleter)), CsvCell(OfPairs = true), EtcdArgumentTransformation]
-    public EtcdNameValue[]? ExtraArg { get; set; }
+    public EtcdNameValue[]? ExtraArgs { get; set; }
 
     /// <summary>
     /// Extra environment variables for this member's etcd container. They override the topology's variables with the same name. To set a
     /// fixed value, use NAME=value or @{ NAME = value }. To take the value from a pod field, use a hashtable such as @{ Name = 'POD_IP';
     /// FieldPath = 'status.podIP' }. This parameter requires kubeadm API version v1beta4.
     /// </summary>
-    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ExtraEnvs"), CsvCell(OfPairs = true), EtcdVariableTransformation]
-    public EtcdEnvironmentVariable[]? ExtraEnv { get; set; }
+    [Parameter(ValueFromPipelineByPropertyName = true), Alias("ExtraEnv"), CsvCell(OfPairs = true), EtcdVariableTransformation]
+    public EtcdEnvironmentVariable[]? ExtraEnvs { get; set; }
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -134,10 +134,10 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
             ClientPort = ClientPort,
             PeerPort = PeerPort,
             MetricsPort = MetricsPort,
-            ServerCertSans = ServerCertSan ?? [],
-            PeerCertSans = PeerCertSan ?? [],
-            ExtraArgs = ExtraArg ?? [],
-            ExtraEnvs = ExtraEnv ?? [],
+            ServerCertSans = ServerCertSans ?? [],
+            PeerCertSans = PeerCertSans ?? [],
+            ExtraArgs = ExtraArgs ?? [],
+            ExtraEnvs = ExtraEnvs ?? [],
         };
         this.Require(Name, () => WriteObject(TopologyRules.ValidateMember(WithLogin(member))));
     }

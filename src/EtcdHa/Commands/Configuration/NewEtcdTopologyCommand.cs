@@ -33,7 +33,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Keep the topology in a file</summary>
-/// <code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KeyAlgorithm ECDSA-P256 | Export-EtcdTopology
+/// <code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -EncryptionAlgorithm ECDSA-P256 | Export-EtcdTopology
 /// ./etcd.yaml</code>
 /// <para>Saves the topology to a file that you can edit and store in git.</para>
 /// </example>
@@ -109,12 +109,12 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public SwitchParameter CisHardening { get; set; }
 
     /// <summary>The etcd data directory on the hosts.</summary>
-    [Parameter, Alias("DataDir"), ValidateNotNullOrEmpty]
-    public string DataDirectory { get; set; } = EtcdTopology.DefaultDataDirectory;
+    [Parameter, ValidateNotNullOrEmpty]
+    public string DataDir { get; set; } = EtcdTopology.DefaultDataDirectory;
 
     /// <summary>The certificates directory on the hosts.</summary>
-    [Parameter, Alias("CertificatesDir", "CertDir"), ValidateNotNullOrEmpty]
-    public string CertificatesDirectory { get; set; } = EtcdTopology.DefaultCertificatesDirectory;
+    [Parameter, ValidateNotNullOrEmpty]
+    public string CertificatesDir { get; set; } = EtcdTopology.DefaultCertificatesDirectory;
 
     /// <summary>The client port for members that do not specify one.</summary>
     [Parameter]
@@ -130,16 +130,16 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
 
     /// <summary>Key algorithm of all certificates: RSA-2048 (kubeadm's default), RSA-3072, RSA-4096, ECDSA-P256, or ECDSA-P384 (kubeadm
     /// 1.34 and newer).</summary>
-    [Parameter, Alias("EncryptionAlgorithm"), KeyAlgorithmTransformation]
-    public EtcdKeyAlgorithm KeyAlgorithm { get; set; } = EtcdKeyAlgorithm.Rsa2048;
+    [Parameter, KeyAlgorithmTransformation]
+    public EtcdKeyAlgorithm EncryptionAlgorithm { get; set; } = EtcdKeyAlgorithm.Rsa2048;
 
     /// <summary>The validity period of all certificates except the CA, as a TimeSpan or a duration such as 8760h (the default).</summary>
-    [Parameter, Alias("CertificateValidityPeriod"), DurationTransformation]
-    public TimeSpan CertificateValidity { get; set; } = TimeSpan.FromHours(8760);
+    [Parameter, DurationTransformation]
+    public TimeSpan CertificateValidityPeriod { get; set; } = TimeSpan.FromHours(8760);
 
     /// <summary>The validity period of the CA, as a TimeSpan or a duration such as 87600h (the default).</summary>
-    [Parameter, Alias("CaCertificateValidityPeriod"), DurationTransformation]
-    public TimeSpan CaCertificateValidity { get; set; } = TimeSpan.FromHours(87600);
+    [Parameter, DurationTransformation]
+    public TimeSpan CaCertificateValidityPeriod { get; set; } = TimeSpan.FromHours(87600);
 
     /// <summary>
     /// The member whose host gets the CA's private key. By default, the first member gets the key when a new cluster is installed.
@@ -190,7 +190,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     /// kubelet 1.27 or later. You cannot override the fields that EtcdHa sets in order to run etcd.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, KubeletSetting]
-    public IDictionary? KubeletSetting { get; set; }
+    public IDictionary? KubeletSettings { get; set; }
 
     /// <summary>
     /// How long etcd may take to become healthy after it starts. If etcd takes longer, the kubelet restarts it. Specify a TimeSpan or a
@@ -203,22 +203,22 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     /// <summary>Extra etcd arguments, as name=value strings or a hashtable such as @{ 'quota-backend-bytes' = 8GB }.</summary>
     [Parameter]
     [ArgumentCompleter(typeof(EtcdFlagCompleter)), EtcdArgumentTransformation]
-    public EtcdNameValue[] ExtraArg { get; set; } = [];
+    public EtcdNameValue[] ExtraArgs { get; set; } = [];
 
     /// <summary>
     /// Extra environment variables for the etcd container. Specify each variable as NAME=value or @{ NAME = value }. To take the value from
     /// a pod field, use the form @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. Requires the kubeadm API v1beta4.
     /// </summary>
     [Parameter, EtcdVariableTransformation]
-    public EtcdEnvironmentVariable[] ExtraEnv { get; set; } = [];
+    public EtcdEnvironmentVariable[] ExtraEnvs { get; set; } = [];
 
     /// <summary>Additional subject alternative names (SANs) for every server certificate.</summary>
     [Parameter]
-    public string[] ServerCertSan { get; set; } = [];
+    public string[] ServerCertSans { get; set; } = [];
 
     /// <summary>Additional subject alternative names (SANs) for every peer certificate.</summary>
     [Parameter]
-    public string[] PeerCertSan { get; set; } = [];
+    public string[] PeerCertSans { get; set; } = [];
 
     /// <summary>The initial-cluster-token. By default, a unique token is generated for each new cluster.</summary>
     [Parameter(ParameterSetName = WithToken), ValidateNotNullOrEmpty, PSDefaultValue(Help = "generated for each build")]
@@ -365,14 +365,14 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
             KubeadmApiVersion = KubeadmApiVersion,
             ImageRepository = ImageRepository,
             ImageTag = ImageTag,
-            DataDirectory = DataDirectory,
-            CertificatesDirectory = CertificatesDirectory,
+            DataDirectory = DataDir,
+            CertificatesDirectory = CertificatesDir,
             ClientPort = ClientPort,
             PeerPort = PeerPort,
             MetricsPort = MetricsPort,
-            KeyAlgorithm = KeyAlgorithm,
-            CertificateValidity = CertificateValidity,
-            CaCertificateValidity = CaCertificateValidity,
+            KeyAlgorithm = EncryptionAlgorithm,
+            CertificateValidity = CertificateValidityPeriod,
+            CaCertificateValidity = CaCertificateValidityPeriod,
             CaKeyHost = ExcludeCaKey ? EtcdTopology.NoCaKeyHost : CaKeyHost,
             ThroughSsh = ThroughSsh,
             Kubelet = new EtcdKubeletOptions
@@ -382,15 +382,15 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
                 Generation = Generation == EtcdKubeletGeneration.Auto ? null : Generation,
                 CgroupDriver = CgroupDriver?.ToLowerInvariant(),
                 ContainerRuntimeEndpoint = ContainerRuntimeEndpoint,
-                Settings = KubeletSettingAttribute.Text(KubeletSetting),
+                Settings = KubeletSettingAttribute.Text(KubeletSettings),
             },
             HealthCheckTimeout = HealthCheckTimeout,
-            ExtraArgs = ExtraArg,
-            ExtraEnvs = ExtraEnv,
+            ExtraArgs = ExtraArgs,
+            ExtraEnvs = ExtraEnvs,
             Patches = PatchesDirectory is null ? [] : ReadPatches(PatchesDirectory),
             CisHardening = CisHardening,
-            ServerCertSans = ServerCertSan,
-            PeerCertSans = PeerCertSan,
+            ServerCertSans = ServerCertSans,
+            PeerCertSans = PeerCertSans,
             InitialClusterToken = isGenerated ? Core.Configuration.Topology.InitialClusterToken.New(RandomNumberGenerator.GetBytes)
                 : InitialClusterToken,
             IsTokenGenerated = isGenerated,

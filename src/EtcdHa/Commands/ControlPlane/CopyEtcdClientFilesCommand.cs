@@ -13,7 +13,7 @@ namespace EtcdHa.Commands;
 /// </summary>
 /// <remarks>
 /// <para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The
-/// destination is /etc/kubernetes/pki, unless you specify -CertificatesDirectory. The files are owned by root. The CA key is never copied.
+/// destination is /etc/kubernetes/pki, unless you specify -CertificatesDir. The files are owned by root. The CA key is never copied.
 /// Each file is uploaded, verified, and then renamed to its final name. Files that are up to date are not changed.</para>
 /// <para>The staging folder has one API server client certificate for each member. An API server can use any of these certificates. The
 /// cmdlet copies the first member's certificate, unless you select another member with -Member. Before connecting to a host, the cmdlet
@@ -69,7 +69,7 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     [PSDefaultValue(Help = "the directory saved in the topology, or /etc/kubernetes/pki if none is saved")]
-    public string? CertificatesDirectory { get; set; }
+    public string? CertificatesDir { get; set; }
 
     /// <summary>Overwrites the etcd CA certificate on a control plane host even if it differs from the CA in the staging folder.</summary>
     [Parameter]
@@ -80,7 +80,7 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
 
     private protected override void Begin()
     {
-        if (CertificatesDirectory is { } directory)
+        if (CertificatesDir is { } directory)
         {
             this.Require(directory, () => _directory = ClientSteps.CertificatesDirectory(directory));
         }

@@ -39,7 +39,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Allow cgroup v1</summary>
-/// <code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KubeletSetting @{ failCgroupV1 = $false } |
+/// <code>New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KubeletSettings @{ failCgroupV1 = $false } |
 /// Install-EtcdKubeletService</code>
 /// <para>Sets failCgroupV1 to false. Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</para>
 /// </example>

@@ -20,7 +20,7 @@ namespace EtcdHa.Commands;
 /// instead, run Start-EtcdMember.</para>
 /// <para>If the member's host stores the CA key, the cmdlet sets the topology's caKeyHost field to none. In that case, the staging folder
 /// must have a copy of the CA key, or the cmdlet refuses the removal.</para>
-/// <para>To uninstall a member from its host but keep it in the member list, use Uninstall-EtcdMember.</para>
+/// <para>To uninstall a member from its host but keep it in the member list, use Clear-EtcdHost.</para>
 /// <para>To remove a member that is not in the topology, use -MemberId with the ID that Get-EtcdMember shows. The cmdlet does not change
 /// the host of such a member.</para>
 /// <para>The cmdlet's output contains the new topology. The topology file and the staging folder are also updated. Afterwards, run

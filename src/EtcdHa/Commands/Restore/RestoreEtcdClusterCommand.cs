@@ -59,12 +59,12 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>Restore from a snapshot after all hosts were reinstalled</summary>
-/// <code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./prod-2026-12-23.db -ClusterName prod</code>
+/// <code>Restore-EtcdCluster ./etcd.yaml -BackupPath ./prod-2026-12-23.db -ClusterName prod</code>
 /// <para>Prompts for confirmation and finishes when all members are healthy with the data of the snapshot.</para>
 /// </example>
 /// <example>
 /// <summary>Restore the newest backup in a folder</summary>
-/// <code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod</code>
+/// <code>Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod</code>
 /// <para>Chooses the backup with the newest data of the cluster's timeline. The restore records the new cluster ID in etcd.yaml.</para>
 /// </example>
 /// <example>
@@ -75,12 +75,12 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Roll back a running cluster</summary>
-/// <code>Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod -Rollback</code>
+/// <code>Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod -Rollback</code>
 /// <para>Saves a snapshot of the current data, and then replaces the data with the newest backup in the folder.</para>
 /// </example>
 /// <example>
 /// <summary>Rebuild a cluster from a backup folder alone</summary>
-/// <code>Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Address infra0=10.0.1.6, infra1=10.0.1.7, infra2=10.0.1.8</code>
+/// <code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Address infra0=10.0.1.6, infra1=10.0.1.7, infra2=10.0.1.8</code>
 /// <para>Creates etcd.yaml and a staging folder with a new CA, and points the API servers at the new hosts.</para>
 /// </example>
 /// <example>
@@ -90,7 +90,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Create a copy for a drill</summary>
-/// <code>Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -CopyName drill -Address infra0=10.0.2.6</code>
+/// <code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -CopyName drill -Address infra0=10.0.2.6</code>
 /// <para>Creates the cluster drill with one member, and its topology in ./drill/etcd.yaml.</para>
 /// </example>
 [Cmdlet(
@@ -99,7 +99,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class RestoreEtcdClusterCommand : ProcedureCommand
 {
-    // One parameter set for each job and each source of data that the job accepts: -SnapshotPath, -Backup or -FromMember.
+    // One parameter set for each job and each source of data that the job accepts: -BackupPath, -Backup or -FromMember.
     private const string RestoreSnapshot = nameof(RestoreSnapshot);
     private const string RestoreBackup = nameof(RestoreBackup);
     private const string RestoreMember = nameof(RestoreMember);
@@ -141,7 +141,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     [Parameter(Mandatory = true, ParameterSetName = RebuildSnapshot)]
     [Parameter(Mandatory = true, ParameterSetName = CopySnapshot)]
     [ValidateNotNullOrEmpty]
-    public string SnapshotPath { get; set; } = "";
+    public string BackupPath { get; set; } = "";
 
     /// <summary>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = RestoreBackup)]
@@ -334,7 +334,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
         {
             ClusterName = name,
             SnapshotPath = file,
-            IsSnapshotUnnamed = Backup is not null || (file is not null && file != FilePaths.New(this, SnapshotPath)),
+            IsSnapshotUnnamed = Backup is not null || (file is not null && file != FilePaths.New(this, BackupPath)),
             Survivor = FromMember.Length > 0 ? FromMember : null,
             LostMembers = LostMember,
             ConfirmsMemberList = ConfirmMemberList,
@@ -366,7 +366,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     // Returns null with -FromMember.
     private string? FindSnapshot(string clusterName)
     {
-        string given = Backup?.Path ?? SnapshotPath;
+        string given = Backup?.Path ?? BackupPath;
         if (given.Length == 0)
         {
             return null;
@@ -413,7 +413,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
     private string CommandWith(string snapshotPath)
     {
         IEnumerable<string?> others = MyInvocation.BoundParameters
-            .Where(given => given.Key != nameof(SnapshotPath) && GetType().GetProperty(given.Key) is not null)
+            .Where(given => given.Key != nameof(BackupPath) && GetType().GetProperty(given.Key) is not null)
             .Select(given => given.Value switch
             {
                 SwitchParameter { IsPresent: true } => $" -{given.Key}",
@@ -421,7 +421,7 @@ public sealed class RestoreEtcdClusterCommand : ProcedureCommand
                 string[] texts => $" -{given.Key} {string.Join(", ", texts.Select(CommandText.Argument))}",
                 _ => null,
             });
-        string arguments = $"-SnapshotPath {CommandText.Quote(snapshotPath)}{string.Concat(others)}";
+        string arguments = $"-BackupPath {CommandText.Quote(snapshotPath)}{string.Concat(others)}";
         return GivenTopology is { } topology
             ? CommandText.For(topology, "Restore-EtcdCluster", arguments)
             : $"Restore-EtcdCluster {arguments}";

@@ -10,7 +10,7 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cluster stops, and clients can no longer reach it. The cmdlet does not delete the manifests, certificates, kubeadm
 /// configuration files or data directories. It adds a UTC time stamp to their names, so you can recover them. To uninstall only some
-/// members while keeping the quorum, use Uninstall-EtcdMember.</para>
+/// members while keeping the quorum, use Clear-EtcdHost.</para>
 /// <para>The cmdlet also works on a cluster that is only partly installed. If the cluster is already uninstalled, the cmdlet reports the
 /// status Unchanged. The staging folder is kept; use Remove-EtcdStaging to remove it.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation

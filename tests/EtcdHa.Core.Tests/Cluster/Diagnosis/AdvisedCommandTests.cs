@@ -27,7 +27,7 @@ public sealed class AdvisedCommandTests
         values =>
         {
             Proposal proposal =
-                new Proposal("Restore.", "Restore-EtcdCluster").With("SnapshotPath", values[1]).With("LostMember", values[2..4]);
+                new Proposal("Restore.", "Restore-EtcdCluster").With("BackupPath", values[1]).With("LostMember", values[2..4]);
 
             string line = proposal.ToAction(Samples.Guide() with { Path = values[0] }, values[4]).Command;
 

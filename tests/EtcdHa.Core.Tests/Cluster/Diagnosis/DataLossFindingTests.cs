@@ -43,7 +43,7 @@ public sealed class DataLossFindingTests
             [(KeepCmdlet, EtcdActionCondition.PresentDataIsWanted), ("Restore-EtcdCluster", EtcdActionCondition.EarlierDataIsWanted)],
             status.NextSteps.Select(step => (step.Cmdlet, step.Condition)));
         Assert.EndsWith(
-            "-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[1].Command, StringComparison.Ordinal);
+            "-BackupPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[1].Command, StringComparison.Ordinal);
         Assert.Equal(status.NextSteps.Select(step => step.Command), RecoveryOptions.Of(facts).Select(option => option.Command));
     }
 
@@ -126,7 +126,7 @@ public sealed class DataLossFindingTests
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(
             facts with { Hosts = [.. facts.Hosts.Select(host => host with { HasUidKey = false })] }).NextSteps;
 
-        Assert.Equal("/prod/backup.db", steps[0].Parameters["SnapshotPath"]);
+        Assert.Equal("/prod/backup.db", steps[0].Parameters["BackupPath"]);
         Assert.Equal(("infra0", EtcdActionCondition.PresentDataIsWanted), (steps[1].Parameters["FromMember"], steps[1].Condition));
     }
 
@@ -273,7 +273,7 @@ public sealed class DataLossFindingTests
         => facts with { UidKeys = facts.UidKeys.ToDictionary(key => key.Key, _ => new UidKey(null, revision)) };
 
     private static IEnumerable<object> Sources(ClusterFacts facts)
-        => ClusterStatus.Of(facts).NextSteps.Select(step => step.Parameters.GetValueOrDefault("SnapshotPath")).OfType<object>();
+        => ClusterStatus.Of(facts).NextSteps.Select(step => step.Parameters.GetValueOrDefault("BackupPath")).OfType<object>();
 
     private static EtcdSnapshot Snapshot(string path, long revision) => ModelFacts.Snapshot(Healthy.Topology, path, revision);
 

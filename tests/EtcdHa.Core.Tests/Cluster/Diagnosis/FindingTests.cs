@@ -627,7 +627,7 @@ public sealed class FindingTests
         EtcdAction first = ClusterStatus.Of(WithHosts(facts, h => h with { Log = log })).NextSteps[0];
 
         Assert.Equal(isDamaged ? "Restore-EtcdCluster" : "Start-EtcdMember", first.Cmdlet);
-        Assert.Equal(isDamaged ? facts.Snapshots[0].Content.Path : null, first.Parameters.GetValueOrDefault("SnapshotPath"));
+        Assert.Equal(isDamaged ? facts.Snapshots[0].Content.Path : null, first.Parameters.GetValueOrDefault("BackupPath"));
     }
 
     // Without --data-dir, etcd keeps its data in its working directory. https://github.com/kubernetes-retired/etcdadm/issues/379
@@ -710,7 +710,7 @@ public sealed class FindingTests
         Assert.Equal((NoQuorum, SeparateClusters), (status.State, Assert.Single(status.Findings, f => f.IsProblem).Id));
         Assert.Equal(
             ["infra0", "infra1", "infra2", facts.Snapshots[0].Content.Path],
-            status.NextSteps.Select(step => step.Parameters.GetValueOrDefault("FromMember") ?? step.Parameters["SnapshotPath"]));
+            status.NextSteps.Select(step => step.Parameters.GetValueOrDefault("FromMember") ?? step.Parameters["BackupPath"]));
         Assert.All(
             status.NextSteps, step => Assert.Equal(
                 (EtcdActionCondition.DataIsUnwanted, true), (step.Condition, step.Parameters["Rollback"])));

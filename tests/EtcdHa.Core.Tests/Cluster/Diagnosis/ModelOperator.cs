@@ -35,7 +35,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
     {
         int[] members = Indexes(action.Parameters.GetValueOrDefault("Member"));
         bool installs = action.Parameters.ContainsKey("Address") || action.Cmdlet
-            is "Install-EtcdCluster" or "Uninstall-EtcdMember" or "Update-EtcdCluster" or "Update-EtcdCertificateAuthority";
+            is "Install-EtcdCluster" or "Clear-EtcdHost" or "Update-EtcdCluster" or "Update-EtcdCertificateAuthority";
         Require(!model.IsStacked || !installs, "EtcdHa changes what kubeadm has installed");
         return action.Cmdlet switch
         {
@@ -256,7 +256,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         {
             OnlyMember = onlyMember,
             Survivor = action.Parameters.GetValueOrDefault("FromMember") as string,
-            SnapshotPath = action.Parameters.GetValueOrDefault("SnapshotPath") as string,
+            SnapshotPath = action.Parameters.GetValueOrDefault("BackupPath") as string,
             RollsBack = rollsBack,
         };
         Submit(request, action);

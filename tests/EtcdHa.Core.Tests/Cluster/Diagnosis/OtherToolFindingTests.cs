@@ -29,7 +29,7 @@ public sealed class OtherToolFindingTests
         EtcdAction first = Steps(facts)[0];
 
         Assert.Equal(("Restore-EtcdCluster", EtcdActionCondition.NoNewerCopyExists), (first.Cmdlet, first.Condition));
-        Assert.Equal("/prod/backup.db", first.Parameters["SnapshotPath"]);
+        Assert.Equal("/prod/backup.db", first.Parameters["BackupPath"]);
         Assert.Equal(first.Command, RecoveryOptions.Of(facts)[0].Command);
     }
 
@@ -70,7 +70,7 @@ public sealed class OtherToolFindingTests
 
         Assert.Equal(EtcdFindingId.SeparateClusters, Assert.Single(status.Findings, f => f.IsProblem).Id);
         Assert.EndsWith(
-            "-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[^1].Command, StringComparison.Ordinal);
+            "-BackupPath '/prod/backup.db' -ClusterName prod -Rollback", status.NextSteps[^1].Command, StringComparison.Ordinal);
         Assert.All(status.NextSteps, step => Assert.Equal(EtcdActionCondition.DataIsUnwanted, step.Condition));
     }
 

@@ -19,7 +19,7 @@ public sealed class UnfinishedRestoreTests
         EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(StoppedNodes));
 
         Assert.Equal([RestoreIsWanted, ChangeIsUnwanted], status.NextSteps.Select(step => step.Condition));
-        Assert.EndsWith("-SnapshotPath <snapshot> -ClusterName prod -Rollback", status.NextSteps[0].Command, StringComparison.Ordinal);
+        Assert.EndsWith("-BackupPath <snapshot> -ClusterName prod -Rollback", status.NextSteps[0].Command, StringComparison.Ordinal);
         Wording.Approve([status.Findings.First(f => f.IsProblem).Evidence, .. status.NextSteps.Select(step => step.Description)]);
     }
 
@@ -30,7 +30,7 @@ public sealed class UnfinishedRestoreTests
         SavedSnapshot known = new(facts.Snapshots[0].Content with { Sha256 = ModelFacts.RestoredSnapshot });
 
         Assert.EndsWith(
-            "-SnapshotPath '/prod/backup.db' -ClusterName prod -Rollback -SkipHashCheck",
+            "-BackupPath '/prod/backup.db' -ClusterName prod -Rollback -SkipHashCheck",
             ClusterStatus.Of(facts with { Snapshots = [known] }).NextSteps[0].Command, StringComparison.Ordinal);
     }
 

@@ -10,7 +10,7 @@ public sealed class UntrustedBackupFolderTests : CommandTest
     [InlineData("Get-EtcdBackup . | Out-String")]
     [InlineData("Get-EtcdBackup . | Format-List Cluster, ClusterId, Source | Out-String")]
     [InlineData("Remove-EtcdBackup . -KeepLast 1 -Confirm:$false 3>&1 | Out-String")]
-    [InlineData("try { Restore-EtcdCluster -SnapshotPath . -ClusterName other -WhatIf } catch { \"$_\" }")]
+    [InlineData("try { Restore-EtcdCluster -BackupPath . -ClusterName other -WhatIf } catch { \"$_\" }")]
     public void Terminal_escapes_in_the_names_and_records_of_backups_are_not_printed(string script)
     {
         WriteBackup("first");

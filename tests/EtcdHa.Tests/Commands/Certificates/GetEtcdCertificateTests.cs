@@ -8,7 +8,7 @@ public sealed class GetEtcdCertificateTests : CommandTest
 {
     private const string Dead = """
         $topology = 0..1 | ForEach-Object { New-EtcdMember "infra$_" "192.0.2.$($_ + 6)" -SshTarget "ada@127.0.0.1:$($_ + 1)" } |
-            New-EtcdTopology -KeyAlgorithm ECDSA-P256 -CertificateValidity 10d -ThroughSsh -WarningAction Ignore
+            New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 -CertificateValidityPeriod 10d -ThroughSsh -WarningAction Ignore
         $null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet
 
         """;

@@ -19,7 +19,7 @@ public sealed class TopologyDecisionTests : CommandTest
     public void The_kubelet_SSH_and_CA_key_settings_survive_export_and_import()
     {
         ScriptResult result = Session.Invoke("""
-            New-EtcdTopology infra0=10.0.0.6 -ExcludeCaKey -ThroughSsh -CgroupDriver Systemd -KubeletSetting @{ maxPods = 17 } |
+            New-EtcdTopology infra0=10.0.0.6 -ExcludeCaKey -ThroughSsh -CgroupDriver Systemd -KubeletSettings @{ maxPods = 17 } |
                 Export-EtcdTopology ./etcd.yaml
             Import-EtcdTopology ./etcd.yaml
             """);
@@ -36,7 +36,7 @@ public sealed class TopologyDecisionTests : CommandTest
     public void A_topology_with_throughSsh_reaches_etcd_through_SSH(string command)
     {
         ScriptResult result = Session.Invoke($$"""
-            $topology = New-EtcdMember infra0 192.0.2.6 -SshTarget ada@127.0.0.1:1 | New-EtcdTopology -KeyAlgorithm ECDSA-P256 -ThroughSsh
+            $topology = New-EtcdMember infra0 192.0.2.6 -SshTarget ada@127.0.0.1:1 | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 -ThroughSsh
             $null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet
             {{command}}
             """);

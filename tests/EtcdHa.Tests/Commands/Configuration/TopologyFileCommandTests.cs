@@ -26,7 +26,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     public void Export_import_and_export_again_write_the_same_bytes()
     {
         Run(
-            $"$topology = {Topology} -ExtraArg quota-backend-bytes=8589934592 -CertificateValidity 100h -SshUser ubuntu; "
+            $"$topology = {Topology} -ExtraArgs quota-backend-bytes=8589934592 -CertificateValidityPeriod 100h -SshUser ubuntu; "
             + $"$topology | Export-EtcdTopology ./etcd.yaml");
         string text = File.ReadAllText(Folder["etcd.yaml"]);
         Assert.DoesNotContain('\r', text);
@@ -42,8 +42,8 @@ public sealed class TopologyFileCommandTests : CommandTest
     public void The_extra_arguments_of_a_member_survive_CSV_JSON_and_the_topology_file(string rows)
     {
         Run(
-            "$member = New-EtcdMember infra0 10.0.0.6 -ExtraArg @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }, "
-            + "'--log-level=debug' -ExtraEnv GOMAXPROCS=2");
+            "$member = New-EtcdMember infra0 10.0.0.6 -ExtraArgs @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }, "
+            + "'--log-level=debug' -ExtraEnvs GOMAXPROCS=2");
         Run($"{rows} | New-EtcdMember | New-EtcdTopology -WarningAction SilentlyContinue | Export-EtcdTopology ./etcd.yaml");
 
         EtcdMember read = One<EtcdTopology>("Import-EtcdTopology ./etcd.yaml -WarningAction SilentlyContinue").Members[0];
@@ -52,7 +52,7 @@ public sealed class TopologyFileCommandTests : CommandTest
             ["listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381", "log-level=debug"],
             read.ExtraArgs.Select(a => a.ToString()));
         Assert.Equal([new("GOMAXPROCS", "2")], read.ExtraEnvs);
-        Assert.Equal("name", Refusal("New-EtcdMember infra0 10.0.0.6 -ExtraArg name=x", "ExtraArgConflict", "NewEtcdMember").TargetObject);
+        Assert.Equal("name", Refusal("New-EtcdMember infra0 10.0.0.6 -ExtraArgs name=x", "ExtraArgConflict", "NewEtcdMember").TargetObject);
     }
 
     [Fact]

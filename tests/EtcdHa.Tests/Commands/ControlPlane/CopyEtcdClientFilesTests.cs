@@ -52,7 +52,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     [InlineData("/")]
     public void A_certificates_directory_that_is_relative_or_the_root_is_refused(string directory) =>
         Refusal(
-            Stage + $"$topology | Copy-EtcdClientFiles -SshTarget 192.0.2.10 -CertificatesDirectory '{directory}'",
+            Stage + $"$topology | Copy-EtcdClientFiles -SshTarget 192.0.2.10 -CertificatesDir '{directory}'",
             "HostPathInvalid",
             "CopyEtcdClientFiles");
 

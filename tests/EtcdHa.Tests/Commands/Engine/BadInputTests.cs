@@ -17,7 +17,7 @@ public sealed class BadInputTests : CommandTest
     [InlineData("infra0 '::'", "MemberAddressUnspecified", "::")]
     [InlineData("infra0 infra0.example.com", "MemberAddressInvalid", "infra0.example.com")]
     [InlineData("infra0 10.0.0.6 -ClientPort 70000", "PortInvalid", "70000")]
-    [InlineData("infra0 10.0.0.6 -ServerCertSan 'not a name'", "SanInvalid", "not a name")]
+    [InlineData("infra0 10.0.0.6 -ServerCertSans 'not a name'", "SanInvalid", "not a name")]
     public void An_invalid_member_is_refused(string arguments, string errorId, string named) =>
         Expect($"New-EtcdMember {arguments}", errorId, "NewEtcdMember", named);
 
@@ -30,9 +30,9 @@ public sealed class BadInputTests : CommandTest
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-KubernetesVersion v1.99.0", "KubernetesVersionUnsupported", "1.99.0")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-KubernetesVersion latest", "KubernetesVersionInvalid", "latest")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ClientPort 2380", "PortDuplicate", "2380")]
-    [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-DataDirectory etcd", "PathNotAbsolute", "etcd")]
+    [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-DataDir etcd", "PathNotAbsolute", "etcd")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-InitialClusterToken 'a b'", "InitialClusterTokenInvalid", "a b")]
-    [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ExtraArg name=x", "ExtraArgConflict", "name")]
+    [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ExtraArgs name=x", "ExtraArgConflict", "name")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-IdentityFile Env:/x", "PathNotFileSystem", "Env:/x")]
     [InlineData("@()", "", "TopologyHasNoMembers", "")]
     public void Fault28_An_invalid_topology_is_refused_before_anything_is_written(
@@ -57,14 +57,14 @@ public sealed class BadInputTests : CommandTest
     public void A_command_that_connects_to_hosts_refuses_a_topology_on_loopback(string command)
     {
         Run(
-            "$topology = New-EtcdTopology infra0=127.0.0.1 -KeyAlgorithm ECDSA-P256; "
+            "$topology = New-EtcdTopology infra0=127.0.0.1 -EncryptionAlgorithm ECDSA-P256; "
             + "$topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
 
         Assert.Equal(["MemberAddressLoopback"], Session.Invoke($"$topology | {command}").ErrorIds);
     }
 
     [Theory]
-    [InlineData("Uninstall-EtcdMember", "MemberRequired", "UninstallEtcdMember", "infra0")]
+    [InlineData("Clear-EtcdHost", "MemberRequired", "ClearEtcdHost", "infra0")]
     public void A_removal_without_a_member_is_refused_before_any_host_is_contacted(
         string command, string errorId, string cmdlet, string named) =>
         Expect(

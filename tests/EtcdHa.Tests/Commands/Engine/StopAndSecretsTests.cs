@@ -12,7 +12,7 @@ public sealed class StopAndSecretsTests : CommandTest
         Run($"$null = {Topology} | New-EtcdCertificateAuthority");
         Run(
             "$topology = 0..6 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" } "
-            + "| New-EtcdTopology -KeyAlgorithm RSA-3072");
+            + "| New-EtcdTopology -EncryptionAlgorithm RSA-3072");
         using PowerShell shell = Session.Create("$topology | New-EtcdCertificateSet");
         IAsyncResult running = shell.BeginInvoke();
         Assert.False(running.AsyncWaitHandle.WaitOne(200));
@@ -24,7 +24,7 @@ public sealed class StopAndSecretsTests : CommandTest
             Enumerable.Range(0, 7).Select(i => Folder[$"etcd-staging/infra{i}"]).Where(Directory.Exists),
             member => Assert.Equal(9, Directory.GetFiles(member, "*", SearchOption.AllDirectories).Length));
         Assert.Contains(Enumerable.Range(0, 7), i => !Directory.Exists(Folder[$"etcd-staging/infra{i}"]));
-        Run("$topology = $topology.Members | New-EtcdTopology -KeyAlgorithm ECDSA-P256");
+        Run("$topology = $topology.Members | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256");
         Assert.Equal(EtcdChange.Created, One<EtcdCertificateSet>("$topology | New-EtcdCertificateSet -Member infra6").Status);
     }
 

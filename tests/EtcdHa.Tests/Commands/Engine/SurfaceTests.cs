@@ -202,7 +202,7 @@ public sealed class SurfaceTests : CommandTest
     [InlineData("3d", false)]
     public void A_renewal_warns_if_new_certificates_would_already_be_due(string within, bool warns) => Assert.Equal(
         warns,
-        Session.Invoke($"{WithoutSsh} -CertificateValidity 7d | Update-EtcdCertificate -Within {within} -WhatIf").Warnings
+        Session.Invoke($"{WithoutSsh} -CertificateValidityPeriod 7d | Update-EtcdCertificate -Within {within} -WhatIf").Warnings
             .Any(warning => warning.Contains("certificateValidityPeriod", StringComparison.Ordinal)));
 
     [Fact]

@@ -7,7 +7,7 @@ public sealed class GuidePipelineTests : CommandTest
     private const string Certificates = "New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdCertificateSet";
 
     public GuidePipelineTests() => Run($"""
-        New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8 -KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 |
+        New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8 -KubernetesVersion v1.33.13 -EncryptionAlgorithm ECDSA-P256 |
             Export-EtcdTopology ./etcd.yaml
         {Certificates}
         """);

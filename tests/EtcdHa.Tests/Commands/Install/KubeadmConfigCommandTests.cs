@@ -80,7 +80,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     public void ExtraEnv_accepts_text_or_a_hashtable_with_a_field_path()
     {
         EtcdTopology topology =
-            One<EtcdTopology>($"{GuideTopology} -ExtraEnv GOMAXPROCS=2, @{{ Name = 'POD_IP'; FieldPath = 'status.podIP' }}");
+            One<EtcdTopology>($"{GuideTopology} -ExtraEnvs GOMAXPROCS=2, @{{ Name = 'POD_IP'; FieldPath = 'status.podIP' }}");
 
         Assert.Equal([new("GOMAXPROCS", "2"), new() { Name = "POD_IP", FieldPath = "status.podIP" }], topology.ExtraEnvs);
     }

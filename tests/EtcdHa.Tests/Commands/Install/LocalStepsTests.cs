@@ -28,7 +28,7 @@ public sealed class LocalStepsTests : CommandTest
         EtcdCertificateSet[] sets = All<EtcdCertificateSet>(
             """
             0..2 | ForEach-Object { [pscustomobject] @{ Name = "infra$_"; Address = "10.0.0.$($_ + 6)"; Rack = 'r1' } } |
-                New-EtcdMember | New-EtcdTopology -KeyAlgorithm ECDSA-P256 |
+                New-EtcdMember | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 |
                 New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet
             """);
         Assert.Equal(["infra0", "infra1", "infra2"], sets.Select(s => s.Member.Name));
@@ -130,8 +130,8 @@ public sealed class LocalStepsTests : CommandTest
     public void Without_a_token_the_configs_match_the_kubeadm_guide_byte_for_byte()
     {
         EtcdKubeadmConfig[] configs = All<EtcdKubeadmConfig>(
-            Topology.Replace(" -KeyAlgorithm ECDSA-P256", "", StringComparison.Ordinal)
-            + " -NoInitialClusterToken -KubernetesVersion v1.36.3 -KeyAlgorithm RSA-2048 -WarningAction Ignore | New-EtcdKubeadmConfig");
+            Topology.Replace(" -EncryptionAlgorithm ECDSA-P256", "", StringComparison.Ordinal)
+            + " -NoInitialClusterToken -KubernetesVersion v1.36.3 -EncryptionAlgorithm RSA-2048 -WarningAction Ignore | New-EtcdKubeadmConfig");
         Assert.Equal(3, configs.Length);
         Assert.All(configs, config =>
         {
@@ -186,7 +186,7 @@ public sealed class LocalStepsTests : CommandTest
     {
         Run(
             "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"127.0.0.1:$($_ + 6)\" } "
-            + "| New-EtcdTopology -KeyAlgorithm ECDSA-P256");
+            + "| New-EtcdTopology -EncryptionAlgorithm ECDSA-P256");
         Run("$null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
         File.Copy(Folder["etcd-staging/infra0/pki/etcd/server.key"], Folder["etcd-staging/infra1/pki/etcd/server.key"], overwrite: true);
         ErrorRecord error = Assert.Single(Session.Invoke("$topology | Copy-EtcdMemberFiles -Member infra1").Errors);
@@ -288,12 +288,12 @@ public sealed class LocalStepsTests : CommandTest
     public void ExtraArg_and_ExtraEnv_accept_all_their_input_forms()
     {
         const string New = "(New-EtcdTopology infra0=10.0.0.6 -KubernetesVersion v1.36.3 ";
-        Assert.Equal("enable-pprof=true", Run(New + "-ExtraArg '--enable-pprof').ExtraArgs").Text());
-        Assert.Equal("GOMAXPROCS=2", Run(New + "-ExtraEnv @{ GOMAXPROCS = 2 }).ExtraEnvs").Text());
-        Assert.Equal("POD_IP=(status.podIP)", Run(New + "-ExtraEnv @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }).ExtraEnvs").Text());
-        Assert.Equal("C=d;e\nF=g", Run("(New-EtcdMember infra0 10.0.0.6 -ExtraEnv 'C=d;e;F=g').ExtraEnvs").Text());
+        Assert.Equal("enable-pprof=true", Run(New + "-ExtraArgs '--enable-pprof').ExtraArgs").Text());
+        Assert.Equal("GOMAXPROCS=2", Run(New + "-ExtraEnvs @{ GOMAXPROCS = 2 }).ExtraEnvs").Text());
+        Assert.Equal("POD_IP=(status.podIP)", Run(New + "-ExtraEnvs @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }).ExtraEnvs").Text());
+        Assert.Equal("C=d;e\nF=g", Run("(New-EtcdMember infra0 10.0.0.6 -ExtraEnvs 'C=d;e;F=g').ExtraEnvs").Text());
         Assert.Contains(
-            Session.Invoke(New + "-ExtraEnv ETCD_HEARTBEAT_INTERVAL=900)").Warnings,
+            Session.Invoke(New + "-ExtraEnvs ETCD_HEARTBEAT_INTERVAL=900)").Warnings,
             w => w.Contains("heartbeat-interval", StringComparison.Ordinal) && w.Contains(" 900", StringComparison.Ordinal));
     }
 

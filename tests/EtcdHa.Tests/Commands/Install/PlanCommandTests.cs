@@ -16,7 +16,7 @@ public sealed class PlanCommandTests : CommandTest
     // Nothing listens on these loopback ports, so connections are refused at once.
     private const string Unreachable =
         "$topology = 0..2 | ForEach-Object { New-EtcdMember \"infra$_\" \"10.0.0.$($_ + 6)\" -SshTarget \"ubuntu@127.0.0.1:$($_ + 1)\" } "
-        + "| New-EtcdTopology -KeyAlgorithm ECDSA-P256;";
+        + "| New-EtcdTopology -EncryptionAlgorithm ECDSA-P256;";
 
     [Theory]
     [InlineData("$topology | Get-EtcdPlan")]

@@ -6,7 +6,7 @@ public sealed class StagedEditTests : CommandTest
     private const string Flag = "extraArgs:\n        - name: quota-backend-bytes\n          value: '4294967296'";
 
     public StagedEditTests() => Run("""
-        New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8 -KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 |
+        New-EtcdTopology a=10.0.0.6, b=10.0.0.7, c=10.0.0.8 -KubernetesVersion v1.33.13 -EncryptionAlgorithm ECDSA-P256 |
             Export-EtcdTopology ./etcd.yaml
         New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdStaticPodManifest
         """);

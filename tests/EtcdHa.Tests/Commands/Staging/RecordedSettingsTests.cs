@@ -79,7 +79,7 @@ public sealed class RecordedSettingsTests : CommandTest
 
     [Fact]
     public void Another_certificates_directory_for_some_control_plane_hosts_is_refused() => Refusal(
-        $"{Topology} -ControlPlane 192.0.2.10 | Copy-EtcdClientFiles 192.0.2.11 -CertificatesDirectory /etc/pki",
+        $"{Topology} -ControlPlane 192.0.2.10 | Copy-EtcdClientFiles 192.0.2.11 -CertificatesDir /etc/pki",
         "ControlPlaneDirectoryMismatch", "CopyEtcdClientFiles");
 
     [Fact]

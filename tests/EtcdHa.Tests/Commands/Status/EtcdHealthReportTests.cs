@@ -7,7 +7,7 @@ public sealed class EtcdHealthReportTests : CommandTest
 {
     private const string Rows = """
         $topology = 0..2 | ForEach-Object { New-EtcdMember "infra$_" "10.0.0.$($_ + 6)" } |
-            New-EtcdTopology -KeyAlgorithm ECDSA-P256 -InitialClusterToken t
+            New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 -InitialClusterToken t
         $rows = $topology.Members | ForEach-Object { [EtcdHa.EtcdEndpointHealth] @{ Endpoint = "https://$($_.Address):2379"
             Healthy = $true; Took = [timespan]::FromMilliseconds(12.1); Topology = $topology; Member = $_ } }
         $degraded = $rows[0], $rows[1], ([EtcdHa.EtcdEndpointHealth] @{ Endpoint = 'https://10.0.0.8:2379'

@@ -143,7 +143,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
             Run($"$member{host} = New-EtcdMember infra{host} 10.0.0.{host + 6} -SshTarget $target");
         }
 
-        Run("$topology = $member0, $member1, $member2 | New-EtcdTopology -KeyAlgorithm ECDSA-P256");
+        Run("$topology = $member0, $member1, $member2 | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256");
     }
 
     private IEnumerable<int> Logins() => _hosts.Select(host => host.Logins);

@@ -34,7 +34,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
         string members = string.Join(", ", Enumerable.Range(0, 3).Select(i =>
             $"(New-EtcdMember infra{i} 10.0.0.{i + 6} -SshTarget (New-EtcdSshTarget h{i} -Port {_host.Port} -IdentityFile {_key} "
                 + $"-KnownHostsFile {known} -ConfigFile {config} -IdentityAgent none))"));
-        Run($"$topology = {members} | New-EtcdTopology -KeyAlgorithm ECDSA-P256");
+        Run($"$topology = {members} | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256");
     }
 
     [Fact]

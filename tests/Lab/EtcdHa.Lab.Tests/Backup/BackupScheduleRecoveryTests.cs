@@ -41,7 +41,7 @@ public sealed class BackupScheduleRecoveryTests(OwnClusters clusters) : IDisposa
         _session.Run(ForgetSchedule).RequireNoErrors();
 
         Run("Uninstall-EtcdCluster -Confirm:$false");
-        Run("Restore-EtcdCluster -SnapshotPath $snapshot -ClusterName 'infra0,infra1,infra2' -Confirm:$false");
+        Run("Restore-EtcdCluster -BackupPath $snapshot -ClusterName 'infra0,infra1,infra2' -Confirm:$false");
 
         RequireBackups(hosts: 3);
         Assert.Equal(EtcdClusterState.Ok, Run("Get-EtcdCluster").As<EtcdClusterStatus>().Single().State);

@@ -38,7 +38,7 @@ public sealed class RealCauseTests
     [LabFact]
     public void A_restore_warns_if_the_Kubernetes_CA_is_not_the_one_in_the_snapshot()
     {
-        const string Preview = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Rollback -WhatIf";
+        const string Preview = "T | Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Rollback -WhatIf";
         using RealLab lab = Init();
         using var folder = OperatorFolder.Import(lab.Folder, "");
         folder.Succeed("T | Backup-EtcdCluster ./backups");

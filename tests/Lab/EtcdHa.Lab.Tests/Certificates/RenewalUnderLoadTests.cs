@@ -17,7 +17,7 @@ public sealed class RenewalUnderLoadTests(OwnClusters clusters)
         using var session = new LabSession();
         session.Set("topology", topology);
 
-        foreach ((string how, string algorithm) in new[] { ("", "id-ecPublicKey"), (" -KeyAlgorithm RSA-2048", "rsaEncryption") })
+        foreach ((string how, string algorithm) in new[] { ("", "id-ecPublicKey"), (" -EncryptionAlgorithm RSA-2048", "rsaEncryption") })
         {
             await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
             await observer.MeasureBaselineAsync();

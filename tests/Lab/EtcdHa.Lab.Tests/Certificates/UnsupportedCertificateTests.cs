@@ -28,7 +28,7 @@ public sealed class UnsupportedCertificateTests(LabCluster cluster) : LabTest(cl
         Assert.Contains(import.Warnings, warning => warning.Contains("negative serial number", StringComparison.Ordinal));
         Assert.Equal([false, false], ArePassed());
         Run(On($"Backup-EtcdCluster -Path {Cluster.Folder}/negative")).RequireNoErrors();
-        string restore = $"Restore-EtcdCluster -SnapshotPath {Cluster.Folder}/negative -Rollback -ClusterName 'infra0,infra1,infra2'";
+        string restore = $"Restore-EtcdCluster -BackupPath {Cluster.Folder}/negative -Rollback -ClusterName 'infra0,infra1,infra2'";
         Run(On(restore + " -Confirm:$false"), TimeSpan.FromMinutes(4)).RequireNoErrors();
         Run(On($"Stop-EtcdMember -Member {Hosts[2].Name} -Confirm:$false")).RequireNoErrors();
         Run(On($"Repair-EtcdMember -Member {Hosts[2].Name} -Confirm:$false"), TimeSpan.FromMinutes(4)).RequireNoErrors();
@@ -58,7 +58,7 @@ public sealed class UnsupportedCertificateTests(LabCluster cluster) : LabTest(cl
         LabHost controlPlane = LabEnvironment.Hosts(4)[3];
         using var staged = new StagedTopologyFile(Cluster.Staging);
         using IDisposable removed = controlPlane.Inject("true", "rm -rf /etc/control-plane");
-        Run($"$topology | Copy-EtcdClientFiles ubuntu@{controlPlane.Address} -StagingPath $staging -CertificatesDirectory {Folder}")
+        Run($"$topology | Copy-EtcdClientFiles ubuntu@{controlPlane.Address} -StagingPath $staging -CertificatesDir {Folder}")
             .RequireNoErrors();
         controlPlane.Write($"{Folder}/apiserver-etcd-client.crt", Negative(Hosts[0], "apiserver-etcd-client"));
 

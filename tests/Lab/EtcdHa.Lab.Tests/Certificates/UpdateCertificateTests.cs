@@ -20,12 +20,12 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         Renew("");
-        Renew("-KeyAlgorithm RSA-2048");
+        Renew("-EncryptionAlgorithm RSA-2048");
         Assert.All(Hosts, host => Assert.Contains("rsaEncryption", Shown(host, 2379), StringComparison.Ordinal));
-        Renew($"-KeyAlgorithm {own} -AddSan etcd.example.com");
+        Renew($"-EncryptionAlgorithm {own} -AddSan etcd.example.com");
         Assert.All(Hosts, host => Assert.Contains("DNS:etcd.example.com", Shown(host, 2379), StringComparison.Ordinal));
         Assert.All(Hosts, host => Assert.Contains("etcd.example.com", host.Root("cat ~ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal));
-        Renew($"-KeyAlgorithm {own}");
+        Renew($"-EncryptionAlgorithm {own}");
 
         WatchReport seen = observer.Seen();
         TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());

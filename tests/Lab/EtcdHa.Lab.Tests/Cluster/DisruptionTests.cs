@@ -23,7 +23,7 @@ public sealed class DisruptionTests(LabCluster cluster) : LabTest(cluster)
         Cluster.Topology,
         "$changed | Install-EtcdCluster -SkipPreflight -Confirm:$false -HealthTimeout 2",
         "$otherKubelet | Install-EtcdKubeletService -HealthTimeout 2",
-        "$same | Uninstall-EtcdMember -Member infra0 -Confirm:$false -StopTimeout 2");
+        "$same | Clear-EtcdHost -Member infra0 -Confirm:$false -StopTimeout 2");
 
     [LabFact]
     public void With_the_kubelet_of_one_member_stopped_an_install_is_refused_before_its_first_change()

@@ -29,7 +29,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
         folder.Succeed($"T | Repair-EtcdMember -Member infra1 -Address {Hosts[3].Address} -SkipSnapshot");
         folder.RequireNoDrift();
         Assert.Equal("HostBelongsToOtherCluster", old.ErrorOf("T | Stop-EtcdMember -Member infra1"));
-        Assert.Equal("HostBelongsToOtherCluster", old.ErrorOf("T | Uninstall-EtcdMember -Member infra1"));
+        Assert.Equal("HostBelongsToOtherCluster", old.ErrorOf("T | Clear-EtcdHost -Member infra1"));
         Assert.Equal(journal, Hosts[1].Root("cat /run/etcdha/changes; ls /var/lib/etcdha/runs"));
         other.RequireNoDrift();
 

@@ -108,7 +108,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             await using (ClusterWatch two = await ClusterWatch.StartAsync([Hosts[0], Hosts[1]], Cluster.Staging))
             {
                 RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeout 3", "QuorumAtRisk");
-                RequireRefused("Uninstall-EtcdMember -Member infra0", "RemovalBreaksQuorum");
+                RequireRefused("Clear-EtcdHost -Member infra0", "RemovalBreaksQuorum");
                 RequireUp(two);
             }
 
@@ -157,7 +157,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
             EtcdQuorum seen =
                 Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
             Assert.Equal((2, 1, true), (seen.Serving, seen.Unknown, seen.HasQuorum));
-            RequireRefused("Uninstall-EtcdMember -Member infra0", "RemovalBreaksQuorum");
+            RequireRefused("Clear-EtcdHost -Member infra0", "RemovalBreaksQuorum");
         }
     }
 
@@ -199,7 +199,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
                 Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
             Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
             RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumAtRisk");
-            RequireRefused("Uninstall-EtcdMember -Member infra1", "RemovalBreaksQuorum");
+            RequireRefused("Clear-EtcdHost -Member infra1", "RemovalBreaksQuorum");
             RequireNoDisruption(observer);
         }
         finally

@@ -43,7 +43,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
         using OperatorFolder colleague = stale.Copy("-colleague");
         RequireRenewalKept(stale, colleague);
 
-        colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"");
+        colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -BackupPath ./snapshot.db -ClusterName \"$(T)\"");
         HostChangingCommands.Run(stale, "infra1", Hosts, Stale, []);
         stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
         stale.RequireNoDrift();
@@ -97,7 +97,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
             ["Stop-EtcdMember"] = "-WhatIf",
             ["Test-EtcdSnapshot"] = "-WhatIf",
             ["Uninstall-EtcdCluster"] = "-WhatIf",
-            ["Uninstall-EtcdMember"] = "-WhatIf",
+            ["Clear-EtcdHost"] = "-WhatIf",
             ["Unlock-EtcdHost"] = "",
             ["Unregister-EtcdBackupSchedule"] = "",
             ["Update-EtcdExternalConfig"] = "ApiServerNotFound",

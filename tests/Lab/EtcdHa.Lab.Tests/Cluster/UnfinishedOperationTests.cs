@@ -8,7 +8,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class UnfinishedOperationTests(OwnClusters clusters)
 {
     private const string Unfinished = "OperationUnfinished";
-    private const string Restore = "T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"";
+    private const string Restore = "T | Restore-EtcdCluster -BackupPath ./snapshot.db -ClusterName \"$(T)\"";
 
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 
@@ -28,7 +28,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         ["Stop-EtcdMember"] = "-WhatIf",
         ["Test-EtcdSnapshot"] = "-WhatIf",
         ["Uninstall-EtcdCluster"] = "-WhatIf",
-        ["Uninstall-EtcdMember"] = "-WhatIf",
+        ["Clear-EtcdHost"] = "-WhatIf",
         ["Unlock-EtcdHost"] = "",
         ["Unregister-EtcdBackupSchedule"] = "",
     };

@@ -9,7 +9,7 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
 {
     private const string CaKey = "/etc/kubernetes/pki/etcd/ca.key";
     private const string KubeletConfig = "/etc/kubernetes/kubelet-etcd.yaml";
-    private const string OldEtcd = "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -KeyAlgorithm ECDSA-P256";
+    private const string OldEtcd = "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -EncryptionAlgorithm ECDSA-P256";
 
     private readonly LabSession _session = new();
     private string _staging = "";
@@ -52,7 +52,7 @@ public sealed class TopologyDecisionTests(OwnClusters clusters) : IDisposable
     public void Later_commands_keep_the_CA_key_off_the_hosts_and_keep_the_kubelet_settings()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
-        Build(1, OldEtcd + " -ExcludeCaKey -KubeletSetting @{ maxPods = 17 } -ThroughSsh");
+        Build(1, OldEtcd + " -ExcludeCaKey -KubeletSettings @{ maxPods = 17 } -ThroughSsh");
         RequireNoDrift();
 
         Change("Update-EtcdCluster -EtcdVersion 3.5.30 -AllowQuorumLoss");

@@ -17,7 +17,7 @@ public sealed class ControlPlaneCertificateTests(LabCluster cluster) : LabTest(c
         string target = $"ubuntu@{controlPlane.Address}";
         using var staged = new StagedTopologyFile(Cluster.Staging);
         using IDisposable removed = controlPlane.Inject("true", "rm -rf /etc/control-plane");
-        Run($"$topology | Copy-EtcdClientFiles {target} -StagingPath $staging -CertificatesDirectory {Directory}").RequireNoErrors();
+        Run($"$topology | Copy-EtcdClientFiles {target} -StagingPath $staging -CertificatesDir {Directory}").RequireNoErrors();
         string leaf = Path.Combine(Cluster.Staging, Hosts[0].Name, "pki/apiserver-etcd-client");
         DateTimeOffset now = DateTimeOffset.UtcNow;
         controlPlane.Write($"{Directory}/apiserver-etcd-client.crt", Reissued.By(Cluster.Staging, leaf, now.AddDays(-1), now.AddDays(6)));

@@ -18,7 +18,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
     {
         using var staged = new StagedTopologyFile(Cluster.Staging);
         using IDisposable removed = Hosts[2].Inject("true", "rm -rf /etc/control-plane");
-        string copy = $"$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget {Target} -CertificatesDirectory {Directory}";
+        string copy = $"$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget {Target} -CertificatesDir {Directory}";
 
         EtcdClientFiles first = Assert.Single(Run<EtcdClientFiles>(copy));
         EtcdClientFiles second = Assert.Single(Run<EtcdClientFiles>(copy));

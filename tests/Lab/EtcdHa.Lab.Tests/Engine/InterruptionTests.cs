@@ -222,7 +222,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         Witness.Ctl("ctl put acknowledged-after-the-backup yes");
         _interrupter.Moments = [0, 2];
 
-        Interrupt("Restore-EtcdCluster -SnapshotPath ./backups -ClusterName 'infra0,infra1,infra2' -Rollback", () => { });
+        Interrupt("Restore-EtcdCluster -BackupPath ./backups -ClusterName 'infra0,infra1,infra2' -Rollback", () => { });
 
         RequireEndState();
     }
@@ -238,7 +238,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         Witness.Ctl("ctl put acknowledged-after-the-backup yes");
         _interrupter.Moments = [0, 2];
 
-        Interrupt("Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Rollback", () => { });
+        Interrupt("Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Rollback", () => { });
 
         Assert.All(nodes.Hosts, nodes.RequireIntact);
         RequireAcknowledgedKeys();
@@ -269,7 +269,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
         _interrupter.Input = "";
 
         Interrupt(
-            $"Restore-EtcdCluster -SnapshotPath ./backups -ClusterName 'infra0,infra1,infra2' -Address infra2={_hosts[3].Address}",
+            $"Restore-EtcdCluster -BackupPath ./backups -ClusterName 'infra0,infra1,infra2' -Address infra2={_hosts[3].Address}",
             () => { }, "ClusterHasQuorum");
 
         Assert.Contains(_hosts[3].Address, Witness.Ctl("ctl member list"), StringComparison.Ordinal);

@@ -121,7 +121,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
             $topology | Install-EtcdCluster -StagingPath $staging -SkipPreflight -Confirm:$false @with
             $byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $login -SudoPassword $sudo @say
             $topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget "operator@$($hosts[2].Address)" `
-                -CertificatesDirectory /etc/control-plane @with
+                -CertificatesDir /etc/control-plane @with
             """);
     }
 

@@ -30,7 +30,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Install-EtcdKubeletService"] = "$otherKubelet | Install-EtcdKubeletService -WhatIf",
         ["Install-EtcdImage"] = "$older | Install-EtcdImage -WhatIf",
         ["Copy-EtcdClientFiles"] =
-            "$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget $target -CertificatesDirectory /etc/control-plane -WhatIf",
+            "$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget $target -CertificatesDir /etc/control-plane -WhatIf",
         ["Copy-EtcdMemberFiles"] = "$topology | Copy-EtcdMemberFiles -StagingPath \"$work/other\" -ReplaceCa -WhatIf",
         ["Copy-EtcdBackup"] = "$topology | Copy-EtcdBackup \"$work/backups\" -StagingPath $staging -WhatIf",
         ["Remove-EtcdMember"] = "$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -WhatIf",
@@ -44,7 +44,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Test-EtcdSnapshot"] =
             $"Test-EtcdSnapshot '{BuiltModule.Root}/tests/EtcdHa.Core.Tests/golden/snapshots/3.5.30/snapshot.db' -Topology $topology -Boot "
             + $"-StagingPath $staging -WhatIf | Out-Null",
-        ["Uninstall-EtcdMember"] = "$topology | Uninstall-EtcdMember -Member infra1 -WhatIf",
+        ["Clear-EtcdHost"] = "$topology | Clear-EtcdHost -Member infra1 -WhatIf",
         ["Uninstall-EtcdCluster"] = "$topology | Uninstall-EtcdCluster -WhatIf",
         ["Unlock-EtcdHost"] = "$topology | Unlock-EtcdHost -WhatIf",
         ["Update-EtcdCertificate"] = "$topology | Update-EtcdCertificate -StagingPath $staging -WhatIf",

@@ -120,7 +120,7 @@ internal sealed class HandBuiltCluster
         shapes = [.. shapes.Select(shape => shape.Replace(OldVersion, NewVersion, StringComparison.Ordinal))];
         Run($"T | Update-EtcdCluster -EtcdVersion {NewVersion}");
         LoseData(wipe, [.. Hosts]);
-        Run("T | Restore-EtcdCluster -SnapshotPath (Get-ChildItem ./backups -Recurse -Filter *.db)[0].FullName -ClusterName prod");
+        Run("T | Restore-EtcdCluster -BackupPath (Get-ChildItem ./backups -Recurse -Filter *.db)[0].FullName -ClusterName prod");
         Assert.Equal(
             [2L], folder.Succeed("T | Backup-EtcdCluster ./after | ForEach-Object { [Math]::Min($_.Snapshot.Keys, 2L) }").As<long>());
 

@@ -18,7 +18,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
 
-        GuideRun built = Build(hosts, $"-KubernetesVersion {kubernetes} -ImageTag {etcd}-0 -KubeadmApiVersion {api} -KeyAlgorithm {key}");
+        GuideRun built = Build(hosts, $"-KubernetesVersion {kubernetes} -ImageTag {etcd}-0 -KubeadmApiVersion {api} -EncryptionAlgorithm {key}");
 
         RequireCluster(built, hosts, etcd);
         RequireOnHosts(hosts, built, api, key.StartsWith("RSA", StringComparison.Ordinal) ? "rsaEncryption" : "id-ecPublicKey", probe);
@@ -29,8 +29,8 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts6();
 
-        GuideRun built = Build(hosts, "-KubernetesVersion v1.32.13 -ImageTag 3.5.16-0 -KeyAlgorithm ECDSA-P256"
-            + " -ClientPort 12379 -PeerPort 12380 -MetricsPort 12381 -DataDirectory /srv/etcd/data -CertificatesDirectory /srv/etcd/pki");
+        GuideRun built = Build(hosts, "-KubernetesVersion v1.32.13 -ImageTag 3.5.16-0 -EncryptionAlgorithm ECDSA-P256"
+            + " -ClientPort 12379 -PeerPort 12380 -MetricsPort 12381 -DataDir /srv/etcd/data -CertificatesDir /srv/etcd/pki");
 
         RequireCluster(built, hosts, "3.5.16");
         RequireOnHosts(hosts, built, "v1beta4", "id-ecPublicKey", "port: 12381");
@@ -53,7 +53,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(members);
 
-        GuideRun built = Build(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -KeyAlgorithm ECDSA-P256");
+        GuideRun built = Build(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -EncryptionAlgorithm ECDSA-P256");
 
         RequireCluster(built, hosts, "3.5.16");
     }
@@ -83,7 +83,7 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
         Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
         foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)
         [
-            ("Restart-EtcdMember -HealthTimeout 2", "QuorumAtRisk"), ("Uninstall-EtcdMember", "RemovalBreaksQuorum"),
+            ("Restart-EtcdMember -HealthTimeout 2", "QuorumAtRisk"), ("Clear-EtcdHost", "RemovalBreaksQuorum"),
         ])
         {
             Assert.StartsWith(

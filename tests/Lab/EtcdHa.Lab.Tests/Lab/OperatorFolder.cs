@@ -70,7 +70,7 @@ internal sealed class OperatorFolder : IDisposable
         members ??= string.Join(", ", LabEnvironment.Hosts().Select(h => $"{h.Name}={h.Address}"));
         folder.Succeed($"""
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
-            New-EtcdTopology {members} -KubernetesVersion {kubernetesVersion} -ImageTag {imageTag} -KeyAlgorithm {keyAlgorithm} `
+            New-EtcdTopology {members} -KubernetesVersion {kubernetesVersion} -ImageTag {imageTag} -EncryptionAlgorithm {keyAlgorithm} `
                 -SshUser ubuntu -IdentityFile '{LabEnvironment.Key}' -KnownHostsFile '{LabEnvironment.KnownHosts}' |
                 Export-EtcdTopology ./etcd.yaml
             """);

@@ -290,7 +290,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     public async Task Fault80_Constant_compaction_under_writes_is_never_reported_as_inconsistent_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
-        using LabSession session = Begin(hosts, out string staging, "-ExtraArg auto-compaction-retention=300ms");
+        using LabSession session = Begin(hosts, out string staging, "-ExtraArgs auto-compaction-retention=300ms");
         await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         EtcdDataComparison[] rows =
@@ -333,7 +333,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
         using LabSession session =
-            Begin(hosts, out _, "-ExtraArg experimental-initial-corrupt-check=false, experimental-corrupt-check-time=2s");
+            Begin(hosts, out _, "-ExtraArgs experimental-initial-corrupt-check=false, experimental-corrupt-check-time=2s");
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "put fault value-right");
         hosts[1].Root("""

@@ -29,7 +29,7 @@ internal static class ClusterLife
         Succeed("T | Update-EtcdCertificate");
         Assert.Empty(hosts.Select(host => host.Sha256(ServerCertificate)).Intersect(oldCertificates));
 
-        Succeed("T | Restore-EtcdCluster -SnapshotPath ./backups -Rollback -ClusterName \"$(T)\"");
+        Succeed("T | Restore-EtcdCluster -BackupPath ./backups -Rollback -ClusterName \"$(T)\"");
         Assert.All(hosts, host => Assert.Equal("before-the-backup", host.Kept()));
         RequireOk();
 

@@ -99,7 +99,7 @@ public sealed class ProfileTests(OwnClusters clusters) : IDisposable
     private static void WriteTopology(OperatorFolder folder, string options) => folder.Succeed($"""
         $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
         New-EtcdTopology {string.Join(", ", LabEnvironment.Hosts().Select(host => $"{host.Name}={host.Address}"))} `
-            -KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -KeyAlgorithm ECDSA-P256 {options} |
+            -KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -EncryptionAlgorithm ECDSA-P256 {options} |
             Export-EtcdTopology ./etcd.yaml -Force
         {SetPassword}
         """);

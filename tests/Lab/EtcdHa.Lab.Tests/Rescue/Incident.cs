@@ -106,7 +106,7 @@ internal sealed class Incident(RescueCase row, RescueCluster cluster, Witness wi
         // A snapshot of etcdctl has no UID. If the restore asks for a confirmation, the refusal shows the name of the snapshot's cluster.
         using Process process = colleague.Start($$"""
             function Restore([hashtable] $More) {
-                T | Restore-EtcdCluster -SnapshotPath '{{Snapshot}}' -ClusterName prod -Rollback @More -ErrorAction Stop 6>&1 |
+                T | Restore-EtcdCluster -BackupPath '{{Snapshot}}' -ClusterName prod -Rollback @More -ErrorAction Stop 6>&1 |
                     Where-Object { "$_" -like '*stop-cluster: Completed*' } |
                     ForEach-Object { [Diagnostics.Process]::GetCurrentProcess().Kill() }
             }

@@ -80,7 +80,7 @@ public sealed class SeveralFaultsTests(OwnClusters clusters)
         File.Copy(owner.TopologyFile, folder.TopologyFile);
         string snapshot = Directory.GetFiles(owner.Path + "/backups", "*.db").Single();
 
-        Assert.Equal("HostCaNotStaged", folder.ErrorOf($"T | Restore-EtcdCluster -SnapshotPath '{snapshot}' -ClusterName \"$(T)\""));
+        Assert.Equal("HostCaNotStaged", folder.ErrorOf($"T | Restore-EtcdCluster -BackupPath '{snapshot}' -ClusterName \"$(T)\""));
     }
 
     // The commands of docs/runbooks/replace-host.md.

@@ -16,7 +16,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[0].Ctl("ctl put kept yes");
         folder.Succeed($"""
             T | Backup-EtcdCluster ./backups
-            Restore-EtcdCluster -SnapshotPath ./backups {Name} -CopyName drill -Address infra0={hosts[3].Address}
+            Restore-EtcdCluster -BackupPath ./backups {Name} -CopyName drill -Address infra0={hosts[3].Address}
             $drill = Backup-EtcdCluster ./drill/etcd.yaml ./backups
             Uninstall-EtcdCluster ./drill/etcd.yaml
             T | Stop-EtcdMember -Member infra0
@@ -25,7 +25,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
 
         Assert.Equal("HostBelongsToOtherCluster", folder.ErrorOf("Uninstall-EtcdCluster ./drill/etcd.yaml"));
         Assert.Equal("RefreshClusterNotFound", folder.ErrorOf("Import-EtcdTopology ./drill/etcd.yaml | Import-EtcdCluster -Refresh"));
-        Assert.Equal("RestoreSourceForeign", folder.ErrorOf($"T | Restore-EtcdCluster -SnapshotPath $drill.Path {Name} -Rollback"));
+        Assert.Equal("RestoreSourceForeign", folder.ErrorOf($"T | Restore-EtcdCluster -BackupPath $drill.Path {Name} -Rollback"));
         Assert.Equal(
             EtcdClusterState.Ok, folder.Succeed("T | Get-EtcdCluster -BackupPath ./backups").As<EtcdClusterStatus>().Single().State);
     }
@@ -39,12 +39,12 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[0].Ctl("ctl put kept yes");
         folder.Succeed($"""
             T | Backup-EtcdCluster ./backups
-            T | Restore-EtcdCluster -SnapshotPath $early.Path -Rollback {Name}
-            T | Restore-EtcdCluster -SnapshotPath (Get-Item etcd-staging/snapshot-*.db).FullName -Rollback {Name}
+            T | Restore-EtcdCluster -BackupPath $early.Path -Rollback {Name}
+            T | Restore-EtcdCluster -BackupPath (Get-Item etcd-staging/snapshot-*.db).FullName -Rollback {Name}
             """);
 
         MemberData.LoseHost([.. hosts]);
-        folder.Succeed($"T | Restore-EtcdCluster -SnapshotPath ./backups {Name}");
+        folder.Succeed($"T | Restore-EtcdCluster -BackupPath ./backups {Name}");
 
         Assert.Equal("yes", hosts[0].Kept());
     }
@@ -158,7 +158,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         using (Faults.WithoutEtcdPorts(hosts[0]))
         {
             using var rehearsal = OperatorFolder.Empty(root + "/rehearsal");
-            string rebuild = $"Restore-EtcdCluster -SnapshotPath ../backups -ClusterName infra0 -Address infra0={hosts[1].Address}";
+            string rebuild = $"Restore-EtcdCluster -BackupPath ../backups -ClusterName infra0 -Address infra0={hosts[1].Address}";
             Assert.Equal("RestorePeerSilent", rehearsal.ErrorOf(rebuild));
             rehearsal.Succeed($"{rebuild} -LostMember {hosts[0].Address}; T | Backup-EtcdCluster ../backups");
         }
@@ -166,7 +166,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[0].Ctl("ctl put kept yes");
         prod.Succeed("T | Backup-EtcdCluster ../backups; Remove-EtcdBackup ../backups -KeepLast 1");
         EtcdClusterStatus status = Status(prod, "-BackupPath ../backups");
-        prod.Succeed("T | Restore-EtcdCluster -SnapshotPath ../backups -ClusterName infra0 -Rollback");
+        prod.Succeed("T | Restore-EtcdCluster -BackupPath ../backups -ClusterName infra0 -Rollback");
 
         Assert.Contains(status.Findings, f => f is { Id: EtcdFindingId.BackupOfCopy, IsProblem: false });
         Assert.DoesNotContain(status.Findings, f => f.Id == EtcdFindingId.ClusterDataLost);

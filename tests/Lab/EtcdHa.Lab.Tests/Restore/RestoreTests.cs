@@ -77,7 +77,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         string script = staging + ".ps1";
         File.WriteAllText(script, $$"""
             Import-Module '{{BuiltModule.Manifest}}'
-            Import-EtcdTopology '{{staging}}/topology.yaml' | Restore-EtcdCluster -SnapshotPath '{{staging}}.db' `
+            Import-EtcdTopology '{{staging}}/topology.yaml' | Restore-EtcdCluster -BackupPath '{{staging}}.db' `
                 -ClusterName 'infra0,infra1,infra2' -StagingPath '{{staging}}' -ThrottleLimit 1 -Confirm:$false
             """);
         using (Process killed = Pwsh.Start("-File", script))
@@ -95,7 +95,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         WorkstationFiles.Copy(staging, other);
         _session.Set("staging", other);
         _session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false").RequireNoErrors();
-        EtcdClusterRestore restored = Assert.Single(Restore($"-SnapshotPath '{staging}.db'").As<EtcdClusterRestore>());
+        EtcdClusterRestore restored = Assert.Single(Restore($"-BackupPath '{staging}.db'").As<EtcdClusterRestore>());
 
         RequireComplete(restored);
         Assert.Equal(restoredInode, _hosts[0].Root("stat -c %i /var/lib/etcd/member/snap/db"));
@@ -141,7 +141,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
             LabEnvironment.Lab("cut", "infra2");
             LabEnvironment.Lab("on", "infra1");
             Wipe(_hosts[1]);
-            first = Assert.Single(Restore($"-SnapshotPath '{snapshot}' -LostMember infra2").As<EtcdClusterRestore>());
+            first = Assert.Single(Restore($"-BackupPath '{snapshot}' -LostMember infra2").As<EtcdClusterRestore>());
         }
         finally
         {
@@ -160,9 +160,9 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 
         // Remove the SHA-256 checksum from the end of the snapshot.
         File.WriteAllBytes(snapshot, File.ReadAllBytes(snapshot)[..^32]);
-        Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}'"));
-        Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}' -SourceCluster 1"));
-        RequireComplete(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -SkipHashCheck").As<EtcdClusterRestore>()));
+        Assert.Equal("SnapshotRejected", Refusal($"-BackupPath '{snapshot}'"));
+        Assert.Equal("SnapshotRejected", Refusal($"-BackupPath '{snapshot}' -SourceCluster 1"));
+        RequireComplete(Assert.Single(Restore($"-BackupPath '{snapshot}' -SkipHashCheck").As<EtcdClusterRestore>()));
         Assert.True(FirstWatchedRevision(from: 1) > seen);
     }
 

@@ -27,7 +27,7 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
 
         left[0].Root($"{Client(left[0])} del kept");
         System.Management.Automation.ErrorRecord refusal =
-            folder.Run($"T | Restore-EtcdCluster -SnapshotPath '{backup.Path}' -ClusterName prod -Rollback").Errors[0];
+            folder.Run($"T | Restore-EtcdCluster -BackupPath '{backup.Path}' -ClusterName prod -Rollback").Errors[0];
         Assert.StartsWith("ManagedByOtherTool,", refusal.FullyQualifiedErrorId, StringComparison.Ordinal);
         string instructions = refusal.ErrorDetails.RecommendedAction;
         string snapshot = Convert.ToBase64String(File.ReadAllBytes(backup.Path));

@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class StackedRescueTests(OwnClusters clusters)
 {
     private const string Backup = "T | Backup-EtcdCluster ./backups";
-    private const string Restore = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod";
+    private const string Restore = "T | Restore-EtcdCluster -BackupPath ./backups -ClusterName prod";
 
     // https://github.com/kubernetes/kubernetes/issues/88574
     [LabFact]

@@ -6,7 +6,7 @@ namespace EtcdHa.Lab.Tests;
 [Collection<OwnCluster>]
 public sealed class UnfinishedRestoreTests(OwnClusters clusters)
 {
-    private const string Rollback = "T | Restore-EtcdCluster -SnapshotPath ./backups -ClusterName \"$(T)\" -Rollback";
+    private const string Rollback = "T | Restore-EtcdCluster -BackupPath ./backups -ClusterName \"$(T)\" -Rollback";
 
     private static IReadOnlyList<LabHost> Hosts => LabEnvironment.Hosts();
 

@@ -69,7 +69,7 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
         using S3Server s3 = S3Server.Start();
         CreateKey();
         Succeed($"New-EtcdTopology {string.Join(", ", Members.Select(h => $"{h.Name}={h.Address}"))} -Name prod -SshUser ubuntu "
-            + "-KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 -ImageTag 3.5.30-0 | Export-EtcdTopology ./etcd.yaml");
+            + "-KubernetesVersion v1.33.13 -EncryptionAlgorithm ECDSA-P256 -ImageTag 3.5.30-0 | Export-EtcdTopology ./etcd.yaml");
         File.AppendAllText(Workstation.TopologyFile, $"""
             backupSchedule:
               interval: 24h
@@ -127,7 +127,7 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
         Succeed("""
             $snapshot = Unprotect-EtcdSnapshot (Get-EtcdBackup ./offsite)[0].Path -KeyPath ./backup.key
             Copy-Item ($snapshot.FullName -replace 'db$', 'cluster/topology.yaml') ./etcd.yaml
-            Restore-EtcdCluster ./etcd.yaml -SnapshotPath $snapshot -ClusterName prod -Confirm:$false
+            Restore-EtcdCluster ./etcd.yaml -BackupPath $snapshot -ClusterName prod -Confirm:$false
             """);
         RequireCluster(Members);
         Assert.Equal(["infra2"], Schedule().Hosts.Where(h => h.State == EtcdBackupScheduleState.CopyFailing).Select(h => h.Member.Name));

@@ -60,7 +60,7 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
     [LabFact]
     public void Recover_from_a_full_database()
     {
-        Install("-ImageTag 3.5.30-0 -ExtraArg @{ 'quota-backend-bytes' = 16MB }");
+        Install("-ImageTag 3.5.30-0 -ExtraArgs @{ 'quota-backend-bytes' = 16MB }");
         Members[0].Ctl($"i=0\n{WriteUntilAlarm("history")}");
         using RunbookRun runbook = Open("database-full.md");
 

@@ -16,7 +16,7 @@ public sealed class ObjectRunbookTests : IDisposable
         Succeed($"""
             New-EtcdTopology {string.Join(", ", LabEnvironment.Hosts().Select(host => $"{host.Name}={host.Address}"))} -Name prod `
                 -SshUser ubuntu -KubernetesVersion (Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY).KubernetesVersion `
-                -KeyAlgorithm ECDSA-P256 -ImageTag 3.5.30-0 | Export-EtcdTopology ./etcd.yaml
+                -EncryptionAlgorithm ECDSA-P256 -ImageTag 3.5.30-0 | Export-EtcdTopology ./etcd.yaml
             Install-EtcdCluster ./etcd.yaml -SkipPreflight -Confirm:$false
             New-EtcdExternalConfig ./etcd.yaml ./kubeadm-config.yaml
             Copy-EtcdClientFiles ./etcd.yaml ubuntu@{_controlPlane.Address}
@@ -28,7 +28,7 @@ public sealed class ObjectRunbookTests : IDisposable
         string uids = shop.Uids();
         Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
         shop.Delete();
-        Succeed("Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod -Rollback -WhatIf");
+        Succeed("Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod -Rollback -WhatIf");
         Assert.Contains(_workstation.Session.HostLines, line => line.Contains("Restore-EtcdObject", StringComparison.Ordinal));
         string apiServer = _controlPlane.ApiServerProcess();
         await using var client = new KubernetesClient(_controlPlane);

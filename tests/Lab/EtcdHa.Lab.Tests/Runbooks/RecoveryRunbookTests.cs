@@ -6,7 +6,7 @@ namespace EtcdHa.Lab.Tests.Runbooks;
 
 public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clusters)
 {
-    private const string Restore = "Restore-EtcdCluster -SnapshotPath ./backups -ClusterName prod -Confirm:$false";
+    private const string Restore = "Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Confirm:$false";
 
     [LabFact]
     public void Roll_back_a_running_cluster()
@@ -99,7 +99,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     public void A_cluster_moves_to_other_addresses_only_after_the_original_is_gone()
     {
         Succeed($"""
-            New-EtcdTopology infra0={Members[0].Address} -Name prod -SshUser ubuntu -KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 `
+            New-EtcdTopology infra0={Members[0].Address} -Name prod -SshUser ubuntu -KubernetesVersion v1.33.13 -EncryptionAlgorithm ECDSA-P256 `
                 -ImageTag 3.5.30-0 | Export-EtcdTopology ./etcd.yaml
             Install-EtcdCluster ./etcd.yaml -SkipPreflight -Confirm:$false
             """);
@@ -153,7 +153,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
 
         runbook.RunToEnd();
         Assert.Equal("RestoreSourceForeign", ErrorOf(
-            $"Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./other/snapshot.db -ClusterName prod -CopyName second "
+            $"Restore-EtcdCluster ./etcd.yaml -BackupPath ./other/snapshot.db -ClusterName prod -CopyName second "
             + $"-Address infra0={Spare.Address} -WhatIf"));
         Assert.Equal(before, Original());
         RequireCluster(Members, kept: "after-backup");

@@ -61,7 +61,7 @@ public abstract class RunbookTest : IDisposable
     {
         Succeed($"""
             New-EtcdTopology {string.Join(", ", Members.Select(h => $"{h.Name}={h.Address}"))} -Name prod -SshUser ubuntu `
-                -KubernetesVersion v1.33.13 -KeyAlgorithm ECDSA-P256 {parameters} | Export-EtcdTopology ./etcd.yaml
+                -KubernetesVersion v1.33.13 -EncryptionAlgorithm ECDSA-P256 {parameters} | Export-EtcdTopology ./etcd.yaml
             Install-EtcdCluster ./etcd.yaml -SkipPreflight -Confirm:$false
             Copy-EtcdClientFiles ./etcd.yaml ubuntu@{ControlPlane.Address}
             """);

@@ -70,7 +70,7 @@ public sealed class StackedRunbookTests : IDisposable
         Succeed($"{Import}; Register-EtcdBackupSchedule ./etcd.yaml -Confirm:$false; Backup-EtcdCluster ./etcd.yaml ./backups");
         First.Kubectl("delete configmap kept");
 
-        Succeed("Restore-EtcdCluster ./etcd.yaml -SnapshotPath ./backups -ClusterName prod -Rollback -Confirm:$false");
+        Succeed("Restore-EtcdCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod -Rollback -Confirm:$false");
         RequireKubernetes("kept");
 
         // A member whose data was deleted could rejoin by itself before the repair.

@@ -84,7 +84,7 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
         return lost.All(IsLost) && Condition.Split(", ").All(condition => condition switch
         {
             "None" or "MaintenanceIsFinished" or "NoNewerCopyExists" => true,
-            "SnapshotIsOfThisCluster" => Values("SnapshotPath").All(backups.IsOwn),
+            "SnapshotIsOfThisCluster" => Values("BackupPath").All(backups.IsOwn),
             "ChangedElsewhere" => !hosts.Contains(gone) && hosts.Any(host => now[host].HasData),
             "HostIsGone" => hosts.Contains(gone) || lost.Length > 0,
             "HostCanReturn" => !hosts.Contains(gone),

@@ -48,7 +48,7 @@ internal sealed partial class CommandRunner(
     }
 
     [GeneratedRegex(
-        @"Restore-EtcdCluster .*(-FromMember '?(?<member>[\w.-]+)|-SnapshotPath '(?<snapshot>[^']+)')", RegexOptions.None, 1000)]
+        @"Restore-EtcdCluster .*(-FromMember '?(?<member>[\w.-]+)|-BackupPath '(?<snapshot>[^']+)')", RegexOptions.None, 1000)]
     private static partial Regex RestoreSource();
 
     [GeneratedRegex(@"T \| Uninstall-EtcdCluster|-Rollback", RegexOptions.None, 1000)]

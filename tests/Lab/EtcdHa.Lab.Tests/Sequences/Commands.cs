@@ -53,7 +53,7 @@ internal static class Commands
             (c, after) => IsReplaced(c, after) && after.Listed(c.Member.Host) is null),
         new("rename", 2, 5, c => $"T | Set-EtcdMember -Member {c.Member.Name} -NewName renamed{c.Number}",
             (c, after) => IsHealthyVoter(after, $"renamed{c.Number}")),
-        new("uninstall-member", 1, 2, c => $"T | Uninstall-EtcdMember -Member {c.Member.Name}",
+        new("uninstall-member", 1, 2, c => $"T | Clear-EtcdHost -Member {c.Member.Name}",
             (c, after) => IsUninstalled(after[c.Member.Host])),
         new("uninstall-cluster", 1, 2, _ => "T | Uninstall-EtcdCluster", (c, after) => c.AllMembers(after, IsUninstalled)),
 
@@ -85,13 +85,13 @@ internal static class Commands
             (c, after) => c.AllMembers(after, host => host.EncryptsCopies)),
         new("unschedule", 1, 2, _ => "T | Unregister-EtcdBackupSchedule", (c, after) => c.AllMembers(after, host => !host.HasBackupTimer)),
         new("restore-member", 1, 10, c => $"T | Restore-EtcdCluster -FromMember {c.Member.Name} {c.RestoreOptions}", IsRestored),
-        new("restore-snapshot", 1, 9, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' {c.RestoreOptions}",
+        new("restore-snapshot", 1, 9, c => $"T | Restore-EtcdCluster -BackupPath '{c.Snapshot}' {c.RestoreOptions}",
             IsRestoredFromSnapshot),
-        new("rollback", 2, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Snapshot}' -Rollback {c.RestoreOptions}",
+        new("rollback", 2, 12, c => $"T | Restore-EtcdCluster -BackupPath '{c.Snapshot}' -Rollback {c.RestoreOptions}",
             IsRestoredFromSnapshot),
 
         new(
-            "rollback-to-best", 1, 12, c => $"T | Restore-EtcdCluster -SnapshotPath '{c.Backups}' -Rollback {c.RestoreOptions}",
+            "rollback-to-best", 1, 12, c => $"T | Restore-EtcdCluster -BackupPath '{c.Backups}' -Rollback {c.RestoreOptions}",
             IsRestored),
         new("restore-single", 1, 10, c => $"T | Restore-EtcdCluster -FromMember {c.Member.Name} -SingleMember {c.RestoreOptions}",
             (c, after) => IsHealthyVoter(after, c.Member.Name) && after.MemberList.Count == 1),
@@ -102,7 +102,7 @@ internal static class Commands
         new("end-drill", 1, 2, c => c.Drill is null ? null : $"Uninstall-EtcdCluster '{c.Drill}'", NothingToObserve),
         new("client-files", 1, 2,
             c => c.Before[ControlPlane].IsReachable
-                ? $"T | Copy-EtcdClientFiles ubuntu@{ControlPlane.Address} -CertificatesDirectory {ControlPlaneDirectory}" : null,
+                ? $"T | Copy-EtcdClientFiles ubuntu@{ControlPlane.Address} -CertificatesDir {ControlPlaneDirectory}" : null,
             (_, after) => after[ControlPlane].HasClientFiles),
         new("external-config", 1, 2, _ => "T | Update-EtcdExternalConfig", NothingToObserve),
         new("refresh", 2, 1, _ => "T | Import-EtcdCluster -Refresh -AcceptChanges", (c, after) => !c.Before.HasQuorum
@@ -145,7 +145,7 @@ internal static class Commands
             return null;
         }
 
-        return $"Restore-EtcdCluster -SnapshotPath '{call.Snapshot}' -Destination {Workstation.Rebuilt} "
+        return $"Restore-EtcdCluster -BackupPath '{call.Snapshot}' -Destination {Workstation.Rebuilt} "
             + $"-CaKeyPath ./etcd-staging/pki/etcd/ca.key {call.RestoreOptions}";
     }
 
@@ -158,7 +158,7 @@ internal static class Commands
         }
 
         Member copied = call.SavedMembers.FirstOrDefault(saved => saved.Name == call.Member.Name) ?? call.SavedMembers[0];
-        return $"Restore-EtcdCluster -SnapshotPath '{call.Snapshot}' -ClusterName prod -CopyName drill -Destination ../drill{call.Number} "
+        return $"Restore-EtcdCluster -BackupPath '{call.Snapshot}' -ClusterName prod -CopyName drill -Destination ../drill{call.Number} "
             + $"-Address {copied.Name}={NewHost}";
     }
 

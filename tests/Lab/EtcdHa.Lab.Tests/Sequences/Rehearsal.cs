@@ -35,7 +35,7 @@ internal sealed class Rehearsal(string root, Workstation workstation, CheckedObs
         try
         {
             string lost = string.Join(", ", others.Select(host => host.Address));
-            folder.Succeed($"T | Restore-EtcdCluster -SnapshotPath '{snapshot}' -ClusterName prod -LostMember {lost}");
+            folder.Succeed($"T | Restore-EtcdCluster -BackupPath '{snapshot}' -ClusterName prod -LostMember {lost}");
             spare.Ctl($"ctl put {Key} yes");
             Assert.Equal(saved.Uid, spare.Ctl("ctl get /etcdha/cluster-uid --print-value-only"));
             _snapshots.AddRange(backups.AddForeign(() => folder.Succeed($"T | Backup-EtcdCluster '{workstation.Backups}'")));

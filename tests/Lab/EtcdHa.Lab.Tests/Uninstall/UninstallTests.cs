@@ -26,7 +26,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
             [true],
             _session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum | ForEach-Object HasQuorum")
                 .RequireNoErrors().As<bool>());
-        ScriptResult refused = _session.Run("$topology | Uninstall-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false");
+        ScriptResult refused = _session.Run("$topology | Clear-EtcdHost -Member infra2 -StagingPath $staging -Confirm:$false");
         Assert.StartsWith("RemovalBreaksQuorum,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Matches(@"infra2\D+1\D+3\D+2\b", refused.Errors[0].ToString());
 
@@ -95,7 +95,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     public void The_error_for_a_member_that_does_not_start_quotes_the_etcd_log()
     {
         IReadOnlyList<LabHost> hosts = Build(out _);
-        Removals("Uninstall-EtcdMember -Member infra2");
+        Removals("Clear-EtcdHost -Member infra2");
         const string Install = "$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false -HealthTimeout 15";
         Assert.StartsWith(
             "MemberDataMissing,", Assert.Single(_session.Run(Install).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
@@ -136,7 +136,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         return Assert.Single(both.SelectMany(r => r.As<EtcdMemberRemoval>()));
 
         static string Removal(string member)
-            => $"$topology | Uninstall-EtcdMember -Member {member} -StagingPath $staging -Confirm:$false -StopTimeout 20";
+            => $"$topology | Clear-EtcdHost -Member {member} -StagingPath $staging -Confirm:$false -StopTimeout 20";
     }
 
     private IReadOnlyList<LabHost> Build(out string staging)

@@ -64,7 +64,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     public void Faults59_60_An_unsupported_flag_blocks_an_upgrade_and_the_path_starts_at_the_oldest_member()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
-        using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -ExtraArg enable-v2=true", out _);
+        using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -ExtraArgs enable-v2=true", out _);
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.30 -HoldLast");
         string[] before = [.. hosts.Select(h => h.Processes())];
 
@@ -149,7 +149,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     public async Task Data_in_the_v2_store_is_detected_before_an_upgrade_to_etcd_3_6(bool isThere)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
-        string arguments = isThere ? " -ExtraArg @{ 'enable-v2' = 'true'; 'snapshot-count' = '10' }" : "";
+        string arguments = isThere ? " -ExtraArgs @{ 'enable-v2' = 'true'; 'snapshot-count' = '10' }" : "";
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0" + arguments, out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         if (isThere)
@@ -217,7 +217,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     private LabSession Begin(IReadOnlyList<LabHost> hosts, string parameters, out string staging)
     {
         staging = clusters.Reset();
-        EtcdTopology topology = GuideRun.Run(hosts, staging, parameters + " -KeyAlgorithm RSA-2048").Topology;
+        EtcdTopology topology = GuideRun.Run(hosts, staging, parameters + " -EncryptionAlgorithm RSA-2048").Topology;
         var session = new LabSession();
         session.Set("topology", topology);
         session.Set("staging", staging);

@@ -27,17 +27,17 @@ namespace EtcdHa.Commands;
 /// <parameter name="Member" default="None">The members to remove from their hosts. You must name them.</parameter>
 /// <example>
 /// <summary>Uninstall one member</summary>
-/// <code>Uninstall-EtcdMember ./etcd.yaml -Member infra2</code>
+/// <code>Clear-EtcdHost ./etcd.yaml -Member infra2</code>
 /// <para>Shows the effect on the quorum and prompts for confirmation. The output includes the new paths of the renamed files.</para>
 /// </example>
 /// <example>
 /// <summary>Preview the changes</summary>
-/// <code>Uninstall-EtcdMember ./etcd.yaml -Member infra2 -WhatIf</code>
+/// <code>Clear-EtcdHost ./etcd.yaml -Member infra2 -WhatIf</code>
 /// <para>Inspects the hosts and changes nothing.</para>
 /// </example>
-[Cmdlet(VerbsLifecycle.Uninstall, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[Cmdlet(VerbsCommon.Clear, "EtcdHost", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
-public sealed class UninstallEtcdMemberCommand : ProcedureCommand
+public sealed class ClearEtcdHostCommand : ProcedureCommand
 {
     /// <summary>
     /// How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as
