@@ -22025,7 +22025,7 @@
     </command:details>
     <maml:description>
       <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</maml:para>
-      <maml:para>The cmdlet has five jobs, and the syntax shows the parameters of each. By default, it restores a cluster that has lost its quorum. With -Rollback, it replaces the data of a running cluster. With -SingleMember, it brings back the only survivor. With -Destination instead of a topology, it rebuilds a cluster from a backup alone. With -CopyName, it creates a copy for a drill.</maml:para>
+      <maml:para>The cmdlet has five jobs, and the syntax shows the parameters of each. By default, it restores a cluster that has lost its quorum. With -Rollback, it replaces the data of a running cluster. With -SingleMember, it brings back the only survivor. With -Destination instead of a topology, it rebuilds a cluster from a backup alone. With -Name, it creates a copy for a drill.</maml:para>
       <maml:para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
       <maml:para>Before its first change, the cmdlet contacts every other peer that the snapshot, the topology or a host's data names. If one still serves this cluster, the cmdlet refuses. If one does not answer, name its address with -LostMember, unless the cluster has removed it. A copy for a drill needs neither.</maml:para>
       <maml:para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath. Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</maml:para>
@@ -22071,7 +22071,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22330,7 +22330,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22366,14 +22366,14 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
@@ -22579,7 +22579,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22615,14 +22615,14 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>LostMember</maml:name>
@@ -22816,7 +22816,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22828,14 +22828,14 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
@@ -23064,7 +23064,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23076,14 +23076,14 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
@@ -23324,7 +23324,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23583,7 +23583,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23809,7 +23809,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23832,14 +23832,14 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
@@ -24068,7 +24068,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -24293,7 +24293,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -24316,14 +24316,14 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
@@ -24552,7 +24552,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -24801,7 +24801,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ClusterName</maml:name>
         <maml:description>
-          <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -CopyName, specify the name of the original cluster.</maml:para>
+          <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -24861,14 +24861,14 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Destination</maml:name>
         <maml:description>
-          <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -CopyName.</maml:para>
+          <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the current location; with -CopyName, a folder of that name</dev:defaultValue>
+        <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaKeyPath</maml:name>
@@ -25157,7 +25157,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 7: Create a copy for a drill ----------</maml:title>
-        <dev:code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -CopyName drill -Address infra0=10.0.2.6</dev:code>
+        <dev:code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Name drill -Address infra0=10.0.2.6</dev:code>
         <dev:remarks>
           <maml:para>Creates the cluster drill with one member, and its topology in ./drill/etcd.yaml.</maml:para>
           <maml:para></maml:para>

@@ -85,7 +85,10 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link B
                 "docs/runbooks/restore-drill.md"
             ],
             new("etcd disaster recovery", Etcd + "op-guide/recovery/"),
-            ["Get-EtcdRecoveryOption", "Restore-EtcdCluster", "Confirm-EtcdClusterData", "Compare-EtcdSnapshot", "Restore-EtcdObject"]),
+            [
+                "Get-EtcdRecoveryOption", "Restore-EtcdCluster", "New-EtcdDrillCluster", "Confirm-EtcdClusterData", "Compare-EtcdSnapshot",
+                "Restore-EtcdObject",
+            ]),
         new(
             "Upgrade and roll back",
             ["docs/runbooks/upgrade.md"],
@@ -105,7 +108,7 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link B
             "Take over an existing cluster",
             ["docs/runbooks/take-over.md", "docs/runbooks/rescue-stacked.md", "docs/runbooks/migrate.md"],
             new("Operating etcd clusters for Kubernetes", Operating),
-            ["Import-EtcdCluster", "Import-EtcdKubeadmConfig", "Move-EtcdCluster"]),
+            ["Import-EtcdCluster", "Move-EtcdCluster"]),
         new(
             "Resume an interrupted run",
             ["docs/operations.md"],

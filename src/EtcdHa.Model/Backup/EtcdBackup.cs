@@ -9,6 +9,9 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The absolute path of the snapshot file, or of the encrypted file if the backup has only that one.</summary>
     public required string Path { get; init; }
 
+    /// <summary>The same as <see cref="Path"/>. It lets a piped backup bind to -BackupPath.</summary>
+    public string BackupPath => Path;
+
     /// <summary>The name of the topology, or the member names if the topology has no name.</summary>
     public required string Cluster { get; init; }
 

@@ -33,6 +33,9 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     /// <summary>The operation that failed with this error; null if no cmdlet was changing a cluster.</summary>
     public EtcdOperation? Operation { get; set; }
 
+    /// <summary>The values that override this refusal, such as those of -LostMember.</summary>
+    internal IReadOnlyList<string> ToConfirm { get; init; } = [];
+
     private static string Format(string key, object?[] arguments)
     {
         string text = Texts.GetString(key, CultureInfo.InvariantCulture)

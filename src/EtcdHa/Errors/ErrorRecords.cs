@@ -26,6 +26,7 @@ internal static class ErrorRecords
             [EtcdError.SnapshotUnreadable] = ErrorCategory.ReadError,
             [EtcdError.SnapshotFormatUnsupported] = ErrorCategory.InvalidType,
             [EtcdError.SnapshotUnpackFailed] = ErrorCategory.WriteError,
+            [EtcdError.BackupFolderEmpty] = ErrorCategory.ObjectNotFound,
             [EtcdError.RestoreBackupNotFound] = ErrorCategory.ObjectNotFound,
             [EtcdError.RestoreBackupAmbiguous] = ErrorCategory.InvalidArgument,
             [EtcdError.RestoreTimelineAmbiguous] = ErrorCategory.InvalidArgument,

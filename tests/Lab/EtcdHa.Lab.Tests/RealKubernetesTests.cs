@@ -156,7 +156,9 @@ public sealed class RealKubernetesTests
         controlPlane.Kubectl("create configmap newer");
 
         string apiServer = controlPlane.ApiServerProcess();
-        folder.Succeed($"{Restore} -BackupPath ./backups -CopyName drill -Address infra0={spare.Address}", timeout);
+        folder.Succeed(
+            $"New-EtcdDrillCluster -ClusterName 'infra0,infra1,infra2' -BackupPath ./backups -Name drill -Address infra0={spare.Address}",
+            timeout);
         spare.RunApiServerLike(controlPlane);
         Assert.Equal(["in-the-backup"], ConfigMaps(spare));
         Assert.Equal(["newer"], ConfigMaps(controlPlane));

@@ -77,6 +77,12 @@ internal sealed partial class BackupFiles(string snapshotPath)
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static IReadOnlyList<EtcdBackup> FindIn(string folder)
     {
+        // The path of one backup is as good as a folder with only that backup.
+        if (File.Exists(folder))
+        {
+            return [.. FindIn(Path.GetDirectoryName(folder)!).Where(backup => backup.Path == folder)];
+        }
+
         IEnumerable<EtcdBackup?> backups =
             Folders(folder, "*" + FolderExtension).Select(f => new BackupFiles(Path.ChangeExtension(f, SnapshotExtension)).Read());
         return [.. BackupRetention.ByCluster(backups.OfType<EtcdBackup>()).SelectMany(cluster => cluster)];

@@ -5,9 +5,36 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>Finds the snapshots among the operator's files, also those that another tool has saved.</summary>
 internal static class SnapshotFiles
 {
+    private static readonly string[] Extensions = [".db", ".snap", ".snapshot", ".gz", ".zst", ".zip"];
+
+    /// <summary>Returns a file as it is. For a folder, returns its backups, newest first, and then the snapshots of other tools.</summary>
+    /// <param name="areEncrypted">Whether to take only the encrypted files of a folder.</param>
+    /// <exception cref="EtcdStagingException"><c>BackupFolderEmpty</c>.</exception>
+    public static IReadOnlyList<string> At(string path, bool areEncrypted = false)
+    {
+        if (!Directory.Exists(path))
+        {
+            return [path];
+        }
+
+        IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(path);
+        string[] endings = areEncrypted ? [EtcdBackup.EncryptedExtension] : Extensions;
+        string[] files =
+        [
+            .. backups.Where(backup => !areEncrypted || backup.IsEncrypted).Select(backup => backup.Path),
+            .. OthersIn([path], backups).Where(file => endings.Contains(Path.GetExtension(file))),
+        ];
+        if (files.Length == 0)
+        {
+            throw new EtcdStagingException(EtcdError.BackupFolderEmpty, path, string.Join(", ", endings));
+        }
+
+        return files;
+    }
+
     /// <summary>Returns the files in some folders that are not the snapshots of the given backups.</summary>
-    public static IEnumerable<string> OthersIn(IEnumerable<string> folders, IEnumerable<EtcdBackup> backups)
-        => folders.SelectMany(folder => Directory.EnumerateFiles(folder, "*", new EnumerationOptions()))
+    public static IEnumerable<string> OthersIn(IEnumerable<string> paths, IEnumerable<EtcdBackup> backups)
+        => paths.SelectMany(path => Directory.Exists(path) ? Directory.EnumerateFiles(path, "*", new EnumerationOptions()) : [path])
             .Except(backups.Select(backup => backup.Path)).Order(StringComparer.Ordinal);
 
     /// <summary>Verifies files, and returns the undamaged snapshots. A file that is not a snapshot is ignored.</summary>

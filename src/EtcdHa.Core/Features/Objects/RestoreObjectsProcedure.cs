@@ -102,6 +102,11 @@ internal sealed class RestoreObjectsProcedure(
         ControllerHosts hosts = await ControllerHosts.InspectAsync(Context, _connections, cancellationToken);
         await _apiServers.OpenAsync(hosts, cancellationToken);
         _selection ??= hosts.Record?.Objects ?? throw new EtcdClusterException(EtcdError.ObjectRestoreNotFound, Topology);
+        if (Directory.Exists(source.SnapshotPath) && hosts.Record is { } record)
+        {
+            source = source with { SnapshotPath = Path.Join(source.SnapshotPath, record.SnapshotPath.Split('/', '\\')[^1]) };
+        }
+
         IReadOnlySet<ObjectKey> existing = await Cluster.ListAsync(cancellationToken);
         _snapshot ??= await Task.Run(() => ReadSnapshot(_selection, existing, cancellationToken), cancellationToken);
         (SavedObjects saved, UnselectedObjects unselected) = _snapshot.Value;

@@ -33,7 +33,8 @@ internal sealed record OldHost(OldPeer Peer, OldHostState State)
 internal sealed record OldHosts(IReadOnlyList<OldHost> All)
 {
     /// <summary>What an operator who restores on new hosts may want instead.</summary>
-    public const string Alternatives = "For a drill, add -CopyName. To replace the host of one member, run Repair-EtcdMember -Address.";
+    public const string Alternatives =
+        "For a drill, use New-EtcdDrillCluster. To replace the host of one member, run Repair-EtcdMember -Address.";
 
     public static OldHosts None { get; } = new([]);
 
@@ -68,6 +69,7 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
                 string.Join(", ", silent.Select(host => CommandText.Argument(host.Address))))
             {
                 Subject = topology,
+                ToConfirm = [.. silent.Select(host => host.Address)],
             };
         }
     }

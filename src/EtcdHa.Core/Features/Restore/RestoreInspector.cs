@@ -262,7 +262,11 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         if (unnamed.Length > 0)
         {
             string why = string.Join("; ", unnamed.Select(name => unreachable[name].TrimEnd('.')));
-            throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why)
+            {
+                Subject = topology,
+                ToConfirm = unnamed,
+            };
         }
 
         return found;

@@ -83,7 +83,11 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
             : HostIdentityRule.Describe(Survivor!);
         throw Owner == Ownership.Foreign
             ? new EtcdClusterException(EtcdError.RestoreSourceForeign, source, Found.Name, named, Cluster.Name) { Subject = named }
-            : new EtcdClusterException(EtcdError.RestoreSourceUnidentified, source, Found.Name, named, members) { Subject = named };
+            : new EtcdClusterException(EtcdError.RestoreSourceUnidentified, source, Found.Name, named, members)
+            {
+                Subject = named,
+                ToConfirm = [Found.Name],
+            };
     }
 
     private Timeline? RecordedTimeline(Timeline parent) => source.Content is { } snapshot

@@ -100,12 +100,7 @@ internal static class RestoreTopology
     /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>.</exception>
     public static void RequireSeparate(EtcdTopology original, EtcdTopology copy, string name, string stagingPath)
     {
-        string[] used =
-        [
-            .. original.Members.SelectMany(m => (string?[])[m.Address, m.SshTarget?.HostName]).OfType<string>(),
-            .. original.ControlPlaneHosts().Select(host => host.HostName),
-        ];
-        if (Overlap(original, copy, name, used) is { } why)
+        if (Overlap(original, copy, name) is { } why)
         {
             throw new EtcdClusterException(EtcdError.RestoreCopyNotSeparate, original, why) { Subject = original };
         }
@@ -113,7 +108,7 @@ internal static class RestoreTopology
         TopologyStore.RefuseForeign(copy, stagingPath);
     }
 
-    private static string? Overlap(EtcdTopology original, EtcdTopology copy, string name, string[] usedHosts)
+    private static string? Overlap(EtcdTopology original, EtcdTopology copy, string name)
     {
         if (name == original.ToString())
         {
@@ -125,13 +120,19 @@ internal static class RestoreTopology
             return $"{copy.Path} describes the cluster {copy}";
         }
 
-        if (copy.Members.FirstOrDefault(m => usedHosts.Contains(m.Address)) is { } shared)
+        if (HostsOf(copy).Intersect(HostsOf(original)).FirstOrDefault() is { } shared)
         {
-            return $"the original uses the host {shared.Address}";
+            return $"the original uses the host {shared}";
         }
 
         return ClusterIdentity.Of(original).Owns(ClusterIdentity.Of(copy)) == Ownership.Ours ? $"{copy.Path} describes the original" : null;
     }
+
+    private static IEnumerable<string> HostsOf(EtcdTopology topology) =>
+    [
+        .. topology.Members.SelectMany(m => (string?[])[m.Address, m.SshTarget?.HostName]).OfType<string>(),
+        .. topology.ControlPlaneHosts().Select(host => host.HostName),
+    ];
 
     private static void RequireMembers(EtcdTopology topology, IReadOnlyList<EtcdNameValue> addresses)
     {

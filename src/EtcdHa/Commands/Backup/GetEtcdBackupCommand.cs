@@ -1,3 +1,4 @@
+using EtcdHa.Completion;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -29,7 +30,7 @@ public sealed class GetEtcdBackupCommand : PSCmdlet
 {
     /// <summary>The backup folders. Wildcards are allowed. The default is the current location.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
-    [SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current location")]
+    [Alias("BackupPath"), BackupPath, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current location")]
     public string[] Path { get; set; } = ["."];
 
     /// <inheritdoc/>

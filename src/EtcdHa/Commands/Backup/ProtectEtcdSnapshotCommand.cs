@@ -1,4 +1,5 @@
 using EtcdHa.Async;
+using EtcdHa.Completion;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -31,9 +32,9 @@ public sealed class ProtectEtcdSnapshotCommand : AsyncCmdlet
     private readonly SnapshotFileBatch _files = new("Encrypt the snapshot", path => path + EtcdBackup.EncryptedExtension);
     private string[] _certificates = [];
 
-    /// <summary>The path of the snapshot file. Wildcards are not expanded.</summary>
+    /// <summary>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [Alias("LiteralPath", "PSPath"), ValidateNotNullOrEmpty]
+    [Alias("BackupPath", "LiteralPath", "PSPath"), BackupPath, ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
     /// <summary>
@@ -47,7 +48,7 @@ public sealed class ProtectEtcdSnapshotCommand : AsyncCmdlet
     protected override void BeginProcessing() => this.Require(null, () => _certificates = FilePaths.New(this, CertificatePath)!);
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => _files.Add(this, Path);
+    protected override void ProcessRecord() => _files.Add(this, Path, areEncrypted: false);
 
     private protected override Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => _files.WriteAsync(
         pipeline,

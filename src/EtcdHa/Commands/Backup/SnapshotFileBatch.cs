@@ -1,5 +1,6 @@
 using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -15,13 +16,19 @@ internal sealed class SnapshotFileBatch(string activity, Func<string, string> ta
     public delegate Task Writer(string path, string target, Action<long> progress);
 
     /// <summary>Adds a file if it exists and the user confirms. Call this method on the pipeline thread.</summary>
-    public void Add(PSCmdlet cmdlet, string given) => cmdlet.Attempt(given, () =>
+    public void Add(PSCmdlet cmdlet, string given, bool areEncrypted) => cmdlet.Attempt(given, () =>
     {
-        string path = FilePaths.Existing(cmdlet, given, literal: true)[0];
-        if (cmdlet.ConfirmChange(targetOf(path), activity))
+        string found = FilePaths.Existing(cmdlet, given, literal: true)[0];
+        foreach (string path in SnapshotFiles.At(found, areEncrypted).Where(file => file == found || IsPending(file)))
         {
-            _paths.Add(path);
+            if (cmdlet.ConfirmChange(targetOf(path), activity))
+            {
+                _paths.Add(path);
+            }
         }
+
+        bool IsPending(string file)
+            => file.EndsWith(EtcdBackup.EncryptedExtension, StringComparison.Ordinal) == areEncrypted && !File.Exists(targetOf(file));
     });
 
     public async Task WriteAsync(IPipeline pipeline, Writer write)

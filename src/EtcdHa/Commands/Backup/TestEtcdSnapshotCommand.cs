@@ -38,7 +38,7 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>Verify all snapshots in a folder</summary>
-/// <code>Get-ChildItem ./backups/*.db | Test-EtcdSnapshot</code>
+/// <code>Test-EtcdSnapshot -BackupPath ./backups</code>
 /// <para>Returns one row for each file.</para>
 /// </example>
 /// <example>
@@ -77,17 +77,17 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     private readonly List<string> _files = [];
     private string _staging = "";
 
-    /// <summary>The paths of the snapshot files. Wildcards are allowed.</summary>
+    /// <summary>The snapshot files, or folders with backups. Wildcards are allowed.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByPath)]
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = ByPathWithCluster)]
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true,
         ParameterSetName = ByPathWithUsage)]
-    [SupportsWildcards]
+    [Alias("BackupPath"), BackupPath, SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[] Path { get; set; } = [];
 
-    /// <summary>The paths of the snapshot files. Wildcards are not expanded.</summary>
+    /// <summary>The snapshot files, or folders with backups. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPath)]
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPathWithCluster)]
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = ByLiteralPathWithUsage)]
@@ -159,7 +159,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         foreach (string path in literal ? LiteralPath : Path)
         {
             int before = _files.Count;
-            this.Attempt(path, () => _files.AddRange(FilePaths.Existing(this, path, literal)));
+            this.Attempt(path, () => _files.AddRange(FilePaths.Existing(this, path, literal).SelectMany(one => SnapshotFiles.At(one))));
             if (_files.Count == before)
             {
                 Verdict!.MarkIncomplete();

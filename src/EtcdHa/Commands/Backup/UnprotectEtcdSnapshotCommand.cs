@@ -1,5 +1,6 @@
 using System.Security;
 using EtcdHa.Async;
+using EtcdHa.Completion;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
@@ -24,9 +25,9 @@ public sealed class UnprotectEtcdSnapshotCommand : AsyncCmdlet
     private readonly SnapshotFileBatch _files = new("Decrypt the snapshot", TargetOf);
     private string _key = "";
 
-    /// <summary>The path of the snapshot file. Wildcards are not expanded.</summary>
+    /// <summary>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [Alias("LiteralPath", "PSPath"), ValidateNotNullOrEmpty]
+    [Alias("BackupPath", "LiteralPath", "PSPath"), BackupPath, ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
     /// <summary>
@@ -44,7 +45,7 @@ public sealed class UnprotectEtcdSnapshotCommand : AsyncCmdlet
     protected override void BeginProcessing() => this.Require(null, () => _key = FilePaths.New(this, KeyPath));
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => _files.Add(this, Path);
+    protected override void ProcessRecord() => _files.Add(this, Path, areEncrypted: true);
 
     private protected override Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => _files.WriteAsync(
         pipeline,

@@ -23,7 +23,7 @@ public abstract class ProcedureCommand : ClusterCommand
     /// <param name="members">The members from -Member; all members by default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
-    private protected sealed override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    private protected override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits with { IsDryRun = IsDryRun });
         return cluster.RunAsync(context, run => Create(run, cluster.Members), cancellationToken);

@@ -45,9 +45,10 @@ public sealed class ConfirmEtcdClusterDataCommand : ProcedureCommand
     public string[] ClusterName { get; set; } = [];
 
     /// <summary>
-    /// The backup folders that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.
+    /// The backups that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
+    [Parameter(ValueFromPipelineByPropertyName = true), BackupPath]
+    [ValidateNotNullOrEmpty, SupportsWildcards]
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
@@ -67,9 +68,9 @@ public sealed class ConfirmEtcdClusterDataCommand : ProcedureCommand
 
     private protected override void Collect()
     {
-        string[] folders = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
-        _backups = [.. folders.SelectMany(BackupFiles.FindIn)];
-        _snapshots = SnapshotFiles.Read(SnapshotFiles.OthersIn(folders, _backups), WriteVerbose, CancellationToken.None);
+        string[] paths = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
+        _backups = [.. _backups.UnionBy(paths.SelectMany(BackupFiles.FindIn), backup => backup.Path)];
+        _snapshots = [.. _snapshots, .. SnapshotFiles.Read(SnapshotFiles.OthersIn(paths, _backups), WriteVerbose, CancellationToken.None)];
     }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)

@@ -16,7 +16,7 @@ namespace EtcdHa.Commands;
 /// member. If the rolling restart fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
-/// <parameter name="Member">The members to restart, one at a time.</parameter>
+/// <parameter name="Member" default="all members">The members to restart, one at a time.</parameter>
 /// <example>
 /// <summary>Restart all members</summary>
 /// <code>Restart-EtcdMember ./etcd.yaml</code>
@@ -32,6 +32,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class RestartEtcdMemberCommand : ProcedureCommand
 {
+    /// <summary>Wildcards are allowed. The results of an earlier command select their own members.</summary>
+    [Parameter(Position = 1, ValueFromPipelineByPropertyName = true), SupportsWildcards, ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
+    public override string[]? Member { get; set; }
+
     /// <summary>
     /// Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses
     /// its quorum during a restart. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.

@@ -18,7 +18,7 @@ namespace EtcdHa.Commands;
 /// If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
-/// <parameter name="Member">The members to start.</parameter>
+/// <parameter name="Member" default="all members">The members to start.</parameter>
 /// <example>
 /// <summary>Start members after maintenance</summary>
 /// <code>Start-EtcdMember ./etcd.yaml</code>
@@ -28,6 +28,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class StartEtcdMemberCommand : ProcedureCommand
 {
+    /// <summary>Wildcards are allowed. The results of an earlier command select their own members.</summary>
+    [Parameter(Position = 1, ValueFromPipelineByPropertyName = true), SupportsWildcards, ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
+    public override string[]? Member { get; set; }
+
     /// <summary>
     /// How long to wait for a member to become healthy. Specify a duration such as 90s or 5m, or a number of seconds. A member that was
     /// stopped for a long time needs longer to catch up. If etcd is in CrashLoopBackOff, the cmdlet restarts the kubelet to end the

@@ -48,7 +48,7 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
     /// The name of the member to remove. Wildcards are allowed, but must match one member. If you pipe in an object that has a Member
     /// property, the cmdlet takes the member from that property.
     /// </summary>
-    [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = nameof(Member))]
+    [Parameter(Position = 1, ValueFromPipelineByPropertyName = true, ParameterSetName = nameof(Member))]
     [SupportsWildcards, ValidateNotNullOrEmpty, ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
     public override string[]? Member { get; set; }
 

@@ -45,6 +45,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class RepairEtcdMemberCommand : ProcedureCommand
 {
+    /// <summary>Wildcards are allowed. The results of an earlier command select their own members.</summary>
+    [Parameter(Position = 1, ValueFromPipelineByPropertyName = true), SupportsWildcards, ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
+    public override string[]? Member { get; set; }
+
     /// <summary>The IPv4 or IPv6 address of the replacement host.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the member's current address")]
     public string? Address { get; set; }

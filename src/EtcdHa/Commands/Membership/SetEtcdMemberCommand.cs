@@ -34,6 +34,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class SetEtcdMemberCommand : ProcedureCommand
 {
+    /// <summary>Wildcards are allowed. The results of an earlier command select their own members.</summary>
+    [Parameter(Position = 1, ValueFromPipelineByPropertyName = true), SupportsWildcards, ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
+    public override string[]? Member { get; set; }
+
     /// <summary>The new IPv4 or IPv6 address. The member's host must already have it, and must still have the old one.</summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(Address)), ValidateNotNullOrEmpty]
     public string? Address { get; set; }

@@ -1,5 +1,6 @@
 using EtcdHa.Async;
 using EtcdHa.Completion;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Objects;
 using EtcdHa.Paths;
 
@@ -37,8 +38,9 @@ public sealed class CompareEtcdSnapshotCommand : ClusterCommand
 {
     private readonly List<string> _files = [];
 
-    /// <summary>The path of the snapshot file. The file may be compressed.</summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, Alias("PSPath")]
+    /// <summary>The snapshot file, which may be compressed. For a folder, each of its backups is compared.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty]
+    [Alias("BackupPath", "PSPath"), BackupPath]
     public string Path { get; set; } = "";
 
     /// <summary>The topology of the running cluster, or the path of its file. The default is etcd.yaml in the current location.</summary>
@@ -81,7 +83,7 @@ public sealed class CompareEtcdSnapshotCommand : ClusterCommand
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Collect() => _files.AddRange(FilePaths.Existing(this, Path, literal: true));
+    private protected override void Collect() => _files.AddRange(SnapshotFiles.At(FilePaths.Existing(this, Path, literal: true)[0]));
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

@@ -95,8 +95,9 @@ public sealed class RestoreEtcdObjectCommand : ClusterCommand
     [Parameter(Mandatory = true, ParameterSetName = nameof(Resume))]
     public SwitchParameter Resume { get; set; }
 
-    /// <summary>The snapshot file of the interrupted restore, or a copy of that file.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = nameof(Resume)), ValidateNotNullOrEmpty]
+    /// <summary>The snapshot file of the interrupted restore, a copy of that file, or a folder with a file of that name.</summary>
+    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = nameof(Resume))]
+    [BackupPath, ValidateNotNullOrEmpty]
     public string BackupPath { get; set; } = "";
 
     /// <summary>The topology of the cluster with the interrupted restore, or the path of its file.</summary>

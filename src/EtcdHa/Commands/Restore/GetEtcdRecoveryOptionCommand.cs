@@ -35,7 +35,8 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     /// <summary>
     /// The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Files that are not snapshots are ignored.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
+    [Parameter(ValueFromPipelineByPropertyName = true), BackupPath]
+    [ValidateNotNullOrEmpty, SupportsWildcards]
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>
@@ -60,7 +61,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     {
         string[] paths = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
         _folder = Array.Find(paths, Directory.Exists);
-        _files = [.. paths.SelectMany(path => Directory.Exists(path) ? Directory.GetFiles(path) : [path])];
+        _files = [.. _files.Union(SnapshotFiles.OthersIn(paths, []))];
     }
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

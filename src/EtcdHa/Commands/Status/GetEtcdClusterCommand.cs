@@ -65,8 +65,9 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
 {
     private const string StatusSet = "Status";
 
-    private readonly List<string> _backupFolders = [];
-    private List<EtcdBackup>? _backups;
+    private readonly List<string> _backupPaths = [];
+    private readonly HashSet<string> _givenPaths = [];
+    private readonly List<EtcdBackup> _backups = [];
 
     /// <summary>Hides the inherited -Member parameter, because this cmdlet always queries the whole cluster.</summary>
     public override string[]? Member { get; set; }
@@ -75,10 +76,11 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
     public override EtcdFailedMember[]? FailedMembers { get; set; }
 
     /// <summary>
-    /// The folders to search for each cluster's backups. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards
+    /// The backups of the clusters, as folders or files. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards
     /// are allowed. An unreadable folder causes an error, but the clusters are still queried.
     /// </summary>
-    [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
+    [Parameter(ValueFromPipelineByPropertyName = true), BackupPath]
+    [SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>
@@ -129,25 +131,20 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
         {
             this.RefuseParameter(nameof(ThrottleLimit), "with -SkipHostCheck, because no host is inspected");
         }
-
-        foreach (string path in BackupPath)
-        {
-            this.Attempt(path, () => _backupFolders.AddRange(FilePaths.Existing(this, path, literal: false)));
-        }
     }
 
     // The folders are read at the first input, because an earlier cmdlet in the pipeline may write a backup.
     private protected override void Collect()
     {
-        if (_backups is not null)
+        foreach (string given in BackupPath.Where(_givenPaths.Add))
         {
-            return;
-        }
-
-        _backups = [];
-        foreach (string folder in _backupFolders)
-        {
-            this.Attempt(folder, () => _backups.AddRange(BackupFiles.FindIn(folder)));
+            IReadOnlyList<string> paths = [];
+            this.Attempt(given, () => paths = FilePaths.Existing(this, given, literal: false));
+            _backupPaths.AddRange(paths);
+            foreach (string path in paths)
+            {
+                this.Attempt(path, () => _backups.AddRange(BackupFiles.FindIn(path)));
+            }
         }
     }
 
@@ -160,11 +157,11 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
             ThrottleLimit = ThrottleLimit,
             IsThroughSsh = ThroughSsh,
             Parts = SkipHostCheck ? parts & ~FactParts.OverSsh : parts,
-            Backups = BackupPath.Length > 0 ? _backups : null,
-            BackupFolder = _backupFolders.Find(Directory.Exists),
-            OtherFiles = SnapshotFiles.OthersIn(_backupFolders.Where(Directory.Exists), _backups!),
+            Backups = _givenPaths.Count > 0 ? _backups : null,
+            BackupFolder = _backupPaths.Find(Directory.Exists),
+            OtherFiles = SnapshotFiles.OthersIn(_backupPaths, _backups),
             Snapshots =
-                [.. _backups!.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
+                [.. _backups.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
         };
         cluster.Pipeline.WriteObject(await cluster.ReadStatusAsync(options, cancellationToken));
     }

@@ -18,7 +18,7 @@ namespace EtcdHa.Commands;
 /// also show whether the etcd data on the host belongs to the member. The cmdlet changes nothing.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
-/// <parameter name="Member">The members to return. The cmdlet queries the whole cluster in any case.</parameter>
+/// <parameter name="Member" default="all members">The members to return. The cmdlet queries the whole cluster in any case.</parameter>
 /// <example>
 /// <summary>List the members and their state</summary>
 /// <code>Get-EtcdMember ./etcd.yaml</code>
@@ -38,6 +38,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdMemberStatus))]
 public sealed class GetEtcdMemberCommand : ClusterCommand
 {
+    /// <summary>Wildcards are allowed. The results of an earlier command select their own members.</summary>
+    [Parameter(Position = 1, ValueFromPipelineByPropertyName = true), SupportsWildcards, ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
+    public override string[]? Member { get; set; }
+
     /// <summary>
     /// How long to wait for the hosts and members of each cluster. A dead host costs at most a third of this time, and 10 seconds by
     /// default. Specify a duration such as 90s or 5m, or a number of seconds.

@@ -55,7 +55,7 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     /// -UserName and -Port override the user and the port in that string.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [Alias("ComputerName")]
+    [Alias("Host", "ComputerName")]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
     public string[] HostName { get; set; } = [];
@@ -72,6 +72,7 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     /// from the OpenSSH configuration file. If neither sets a user, the name of the current local user is used.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty]
+    [Alias("User")]
     public string? UserName { get; set; }
 
     /// <summary>Private key files, tried in order.</summary>

@@ -39,6 +39,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class ClearEtcdHostCommand : ProcedureCommand
 {
+    /// <summary>Wildcards are allowed. The results of an earlier command select their own members.</summary>
+    [Parameter(Position = 1, ValueFromPipelineByPropertyName = true), SupportsWildcards, ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(MemberCompleter)), MemberNames]
+    public override string[]? Member { get; set; }
+
     /// <summary>
     /// How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as
     /// 90s or 5m, or a number of seconds.

@@ -37,10 +37,10 @@ public sealed class RestoreParameterSetTests : CommandTest
     [InlineData("Get-Set -BackupPath a.db -Destination new -CaKeyPath ca.key", "RebuildSnapshot")]
     [InlineData("Get-Set -BackupPath a.db -Destination new -Address a=10.0.0.9", "RebuildSnapshot")]
     [InlineData("$backup | Get-Set -Destination new", "RebuildBackup")]
-    [InlineData("Get-Set -BackupPath a.db -CopyName drill -Address a=10.0.0.9 -Destination new", "CopySnapshot")]
-    [InlineData("Get-Set $topology -BackupPath a.db -CopyName drill -Address a=10.0.0.9", "CopySnapshot")]
-    [InlineData("$topology | Get-Set -BackupPath a.db -CopyName drill -Address a=10.0.0.9", "CopySnapshot")]
-    [InlineData("$backup | Get-Set -CopyName drill -Address a=10.0.0.9", "CopyBackup")]
+    [InlineData("Get-Set -BackupPath a.db -Name drill -Address a=10.0.0.9 -Destination new", "CopySnapshot")]
+    [InlineData("Get-Set $topology -BackupPath a.db -Name drill -Address a=10.0.0.9", "CopySnapshot")]
+    [InlineData("$topology | Get-Set -BackupPath a.db -Name drill -Address a=10.0.0.9", "CopySnapshot")]
+    [InlineData("$backup | Get-Set -Name drill -Address a=10.0.0.9", "CopyBackup")]
     public void The_arguments_select_the_job_and_the_source(string call, string set)
         => Assert.Equal(set, One<string>($"{Setup}{call} -ClusterName prod"));
 
@@ -48,8 +48,8 @@ public sealed class RestoreParameterSetTests : CommandTest
     [InlineData("-BackupPath a.db -FromMember a")]
     [InlineData("-BackupPath a.db -SingleMember -Rollback")]
     [InlineData("-BackupPath a.db -Rollback -Address a=10.0.0.9")]
-    [InlineData("-BackupPath a.db -CopyName drill -Address a=10.0.0.9 -Rollback")]
-    [InlineData("-BackupPath a.db -CopyName drill -Address a=10.0.0.9 -CaKeyPath ca.key")]
+    [InlineData("-BackupPath a.db -Name drill -Address a=10.0.0.9 -Rollback")]
+    [InlineData("-BackupPath a.db -Name drill -Address a=10.0.0.9 -CaKeyPath ca.key")]
     [InlineData("-FromMember a -SingleMember -Rollback")]
     [InlineData("-FromMember a -SingleMember -Address b=10.0.0.9")]
     public void PowerShell_refuses_the_parameters_of_different_jobs(string arguments)

@@ -16,7 +16,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         hosts[0].Ctl("ctl put kept yes");
         folder.Succeed($"""
             T | Backup-EtcdCluster ./backups
-            Restore-EtcdCluster -BackupPath ./backups {Name} -CopyName drill -Address infra0={hosts[3].Address}
+            New-EtcdDrillCluster -BackupPath ./backups {Name} -Name drill -Address infra0={hosts[3].Address}
             $drill = Backup-EtcdCluster ./drill/etcd.yaml ./backups
             Uninstall-EtcdCluster ./drill/etcd.yaml
             T | Stop-EtcdMember -Member infra0

@@ -138,7 +138,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     public void Restore_a_copy_for_a_drill()
     {
         using IDisposable apiServer = InstallAndBackUp();
-        const string Copy = Restore + " -CopyName drill";
+        const string Copy = Restore + " -Name drill";
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Members[1].Address}"));
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={ControlPlane.Address}"));
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Spare.Address} -Destination ."));
@@ -153,7 +153,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
 
         runbook.RunToEnd();
         Assert.Equal("RestoreSourceForeign", ErrorOf(
-            $"Restore-EtcdCluster ./etcd.yaml -BackupPath ./other/snapshot.db -ClusterName prod -CopyName second "
+            $"New-EtcdDrillCluster ./etcd.yaml -BackupPath ./other/snapshot.db -ClusterName prod -Name second "
             + $"-Address infra0={Spare.Address} -WhatIf"));
         Assert.Equal(before, Original());
         RequireCluster(Members, kept: "after-backup");

@@ -54,7 +54,7 @@ internal sealed partial class CommandRunner(
     [GeneratedRegex(@"T \| Uninstall-EtcdCluster|-Rollback", RegexOptions.None, 1000)]
     private static partial Regex StopsAllMembers();
 
-    [GeneratedRegex(@"-CopyName drill -Destination (?<folder>\S+) .*=(?<address>[\d.]+)", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"-Name drill -Destination (?<folder>\S+) .*=(?<address>[\d.]+)", RegexOptions.None, 1000)]
     private static partial Regex CopyHost();
 
     private string? WithNewHost(string? text, LabHost[] free)

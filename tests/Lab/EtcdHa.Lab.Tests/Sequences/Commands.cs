@@ -158,7 +158,7 @@ internal static class Commands
         }
 
         Member copied = call.SavedMembers.FirstOrDefault(saved => saved.Name == call.Member.Name) ?? call.SavedMembers[0];
-        return $"Restore-EtcdCluster -BackupPath '{call.Snapshot}' -ClusterName prod -CopyName drill -Destination ../drill{call.Number} "
+        return $"New-EtcdDrillCluster -BackupPath '{call.Snapshot}' -ClusterName prod -Name drill -Destination ../drill{call.Number} "
             + $"-Address {copied.Name}={NewHost}";
     }
 

@@ -1,0 +1,184 @@
+using EtcdHa.Completion;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Staging;
+using EtcdHa.Paths;
+
+namespace EtcdHa.Commands;
+
+/// <summary>The base class of the cmdlets that create a cluster from a backup.</summary>
+public abstract class RestoreCommand : ProcedureCommand
+{
+    private protected const string BackupSet = "Backup";
+
+    private RestoreRequest? _request;
+    private bool _isBackupPiped;
+
+    /// <summary>
+    /// A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the
+    /// cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.
+    /// </summary>
+    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = BackupSet), BackupPath, ValidateNotNullOrEmpty]
+    public string BackupPath { get; set; } = "";
+
+    /// <summary>
+    /// The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names,
+    /// separated by commas. For a drill, specify the name of the original cluster.
+    /// </summary>
+    [Parameter, ArgumentCompleter(typeof(ClusterNameCompleter))]
+    public string[] ClusterName { get; set; } = [];
+
+    /// <summary>
+    /// Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's
+    /// --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter SkipHashCheck { get; set; }
+
+    /// <summary>
+    /// The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that
+    /// refuses such data shows the value. The restored cluster keeps its own UID.
+    /// </summary>
+    [Parameter, ValidateNotNullOrEmpty]
+    public string? SourceCluster { get; set; }
+
+    /// <summary>
+    /// Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before
+    /// etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster,
+    /// restart all API servers, controllers and kubelets after the restore.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter AllowOldRevision { get; set; }
+
+    /// <summary>
+    /// How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or
+    /// 5m, or a number of seconds.
+    /// </summary>
+    [Parameter, Duration(1, 86400)]
+    public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
+
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
+    public override string[]? Member { get; set; }
+
+    /// <summary>Hidden together with -Member.</summary>
+    public override EtcdFailedMember[]? FailedMembers { get; set; }
+
+    /// <summary>Hides -ClusterThrottleLimit, because the parameters name one cluster.</summary>
+    public override int ClusterThrottleLimit { get; set; } = 1;
+
+    // The staged token need not match the topology, because a restore generates a new one.
+    private protected override StagingUse Staging => StagingUse.None;
+
+    private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
+
+    /// <summary>The operator's topology; null if it is taken from the backup.</summary>
+    private protected EtcdTopology? GivenTopology
+        => MyInvocation.BoundParameters.GetValueOrDefault(nameof(Topology)) is null ? null : Topology;
+
+    private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(members);
+
+    private protected override void Begin() => _isBackupPiped = !MyInvocation.BoundParameters.ContainsKey(nameof(BackupPath));
+
+    /// <summary>Sets the Topology property to the cluster that the restore creates, and adds the cmdlet's own options.</summary>
+    private protected abstract RestoreRequest Complete(RestoreRequest request);
+
+    private protected virtual BackupChoice Choice(string clusterName) => ChoiceFor(clusterName, GivenTopology, stagingPath: null);
+
+    private protected sealed override void Collect()
+    {
+        // An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and PowerShell splits that into an array.
+        string name = string.Join(',', ClusterName);
+        string? path = BackupPath.Length == 0 ? null : FilePaths.Existing(this, BackupPath, literal: true)[0];
+        string? file = Directory.Exists(path) ? Choice(name).BestIn(path) : path;
+        if (_request is not null && _request.SnapshotPath != file)
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _request.SnapshotPath, file);
+        }
+
+        _request = Complete(new([])
+        {
+            ClusterName = name,
+            SnapshotPath = file,
+            IsSnapshotUnnamed = file is not null && (file != path || _isBackupPiped || BackupPathAttribute.WasObject(BackupPath)),
+            SkipsHashCheck = SkipHashCheck,
+            SourceCluster = SourceCluster,
+            MayKeepRevision = AllowOldRevision,
+        });
+    }
+
+    private protected sealed override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
+        => new RestoreProcedure(context, RequestFor(members));
+
+    private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
+        => ListingConfirmationsAsync(base.GuardAsync(cluster, cancellationToken), cluster, cancellationToken);
+
+    private protected sealed override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+        => ListingConfirmationsAsync(base.RunAsync(cluster, cancellationToken), cluster, cancellationToken);
+
+    /// <summary>Returns the topology file and the staging folder in a folder, and the topology if that file exists.</summary>
+    private protected (string File, string Staging, EtcdTopology? Existing) FilesIn(string folder)
+    {
+        string file = Path.Combine(FilePaths.New(this, folder), RestoreTopology.FileName);
+        string staging = FilePaths.New(this, StagingPath ?? Path.Combine(folder, CommandText.StagingName));
+        return (file, staging, File.Exists(file) ? TopologyRules.Validate(TopologyFiles.Load(file)).Topology : null);
+    }
+
+    private protected BackupChoice ChoiceFor(string clusterName, EtcdTopology? known, string? stagingPath)
+    {
+        BackupChoice choice = new(clusterName, CommandWith) { Uid = SourceCluster };
+        if (known is null)
+        {
+            return choice;
+        }
+
+        string staging = FilePaths.New(this, stagingPath ?? DefaultStagingOf(known));
+        EtcdTopology? staged = TopologyStore.FindStaged(staging);
+        return choice with
+        {
+            Uid = SourceCluster ?? known.ClusterUid ?? staged?.ClusterUid,
+            ClusterId = known.ClusterId ?? staged?.ClusterId,
+            Staged = new StagingFolder(staging).Record,
+        };
+    }
+
+    // Repeats this command with another snapshot. Secrets are left out, and so are -Confirm and the other common parameters.
+    private string CommandWith(string snapshotPath)
+    {
+        IEnumerable<string?> others = MyInvocation.BoundParameters
+            .Where(given => given.Key != nameof(BackupPath) && GetType().GetProperty(given.Key) is not null)
+            .Select(given => given.Value switch
+            {
+                SwitchParameter { IsPresent: true } => $" -{given.Key}",
+                string text => $" -{given.Key} {CommandText.Argument(text)}",
+                string[] texts => $" -{given.Key} {string.Join(", ", texts.Select(CommandText.Argument))}",
+                _ => null,
+            });
+        string arguments = $"-BackupPath {CommandText.Quote(snapshotPath)}{string.Concat(others)}";
+        return GivenTopology is { } topology
+            ? CommandText.For(topology, ThisRun.Command, arguments)
+            : $"{ThisRun.Command} {arguments}";
+    }
+
+    private RestoreRequest RequestFor(IReadOnlyList<EtcdMember> members)
+    {
+        RestoreRequest request = _request ?? throw new InvalidOperationException("The cmdlet has received no input.");
+        return request with { Targets = [.. members.Where(member => !request.LostMembers.Contains(member.Name))] };
+    }
+
+    private async Task ListingConfirmationsAsync(Task work, ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await work;
+        }
+        catch (Exception e) when (MissingConfirmations.RefusalsIn(e) is [_, ..] refusals)
+        {
+            ClusterContext context = cluster.ContextFor(ThisRun.On(cluster.Topology), Limits);
+            await MissingConfirmations.AddToAsync(refusals, context, RequestFor(cluster.Members), cancellationToken);
+            throw;
+        }
+    }
+}
