@@ -104,12 +104,6 @@ Describe 'Without reachable hosts' {
         $staging = Join-Path $TestDrive 'staging'
     }
 
-    It 'a topology that is imported from kubeadm configurations generates the same configurations' {
-        $configs = $topology | New-EtcdKubeadmConfig -StagingPath $staging
-        $again = Import-EtcdKubeadmConfig (Join-Path $staging '*' 'kubeadmcfg.yaml')
-        ($again | New-EtcdKubeadmConfig -StagingPath (Join-Path $TestDrive 'again')).Content | Should -Be $configs.Content
-    }
-
     It 'New-EtcdStaticPodManifest creates the manifests, and a second run changes nothing' {
         ($topology | New-EtcdStaticPodManifest -StagingPath $staging).Status | Should -Be 'Created', 'Created', 'Created'
         ($topology | New-EtcdStaticPodManifest -StagingPath $staging).Status | Should -Be 'Unchanged', 'Unchanged', 'Unchanged'

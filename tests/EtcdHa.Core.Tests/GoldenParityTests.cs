@@ -102,7 +102,7 @@ public sealed class GoldenParityTests(ITestOutputHelper output)
 
         return Cell(() =>
         {
-            EtcdTopology topology = KubeadmConfigImport.Read([new(golden.Name, golden.ConfigText)], null).Topology;
+            EtcdTopology topology = KubeadmConfigImport.Read([new(golden.Name, golden.ConfigText)]).Topology;
             return KubeadmConfigWriter.Write(topology, topology.Members.Single(m => m.Name == config.NodeName)) == golden.ConfigText;
         });
     }

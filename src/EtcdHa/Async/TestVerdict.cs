@@ -21,6 +21,16 @@ internal sealed class TestVerdict(bool isQuiet)
     /// <summary>Records that something could not be checked. The caller reports why.</summary>
     public void MarkIncomplete() => _isIncomplete = true;
 
+    /// <summary>Adds the outcome for one cluster, for a cmdlet with -Quiet whose results are not test results.</summary>
+    public void Add(bool hasPassed)
+    {
+        _hasResults = true;
+        if (!hasPassed)
+        {
+            MarkIncomplete();
+        }
+    }
+
     /// <summary>Records an output object, and returns true if it must not be written. Called on any thread.</summary>
     public bool TryHold(object? output)
     {

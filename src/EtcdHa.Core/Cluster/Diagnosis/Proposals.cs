@@ -313,7 +313,7 @@ internal sealed class Proposals(ClusterFacts facts)
             {
                 RollsBack = rollsBack,
                 Survivor = parameter == RestoreAdvice.FromMember ? source as string ?? "the chosen member" : null,
-                SnapshotPath = parameter == RestoreAdvice.SnapshotPath ? source as string : null,
+                SnapshotPath = parameter == RestoreAdvice.BackupPath ? source as string : null,
             },
         };
         restore = rollsBack ? restore.With("Rollback", true) : restore;
@@ -333,7 +333,7 @@ internal sealed class Proposals(ClusterFacts facts)
     /// <param name="lostMembers">The members that the operator has declared lost. The command declares no others lost.</param>
     public Proposal UndoRollback(string snapshotPath, string? sourceCluster, IEnumerable<string> lostMembers, bool mayKeepRevision)
     {
-        Proposal undo = Restore("Undo the rollback.", RestoreAdvice.SnapshotPath, snapshotPath, replacesRunning: true)
+        Proposal undo = Restore("Undo the rollback.", RestoreAdvice.BackupPath, snapshotPath, replacesRunning: true)
             .Discarding(
                 "writes made since the rollback", EtcdActionCondition.ChangeIsUnwanted, "you need the data from before the rollback")
             .When(Topology.Members.All(member => facts.CanChange(member) || lostMembers.Contains(member.Name)));
@@ -354,7 +354,7 @@ internal sealed class Proposals(ClusterFacts facts)
             Members = snapshot is null ? [last] : [],
             Arguments =
             [
-                snapshot is null ? (RestoreAdvice.FromMember, last.Name) : (RestoreAdvice.SnapshotPath, snapshot),
+                snapshot is null ? (RestoreAdvice.FromMember, last.Name) : (RestoreAdvice.BackupPath, snapshot),
                 ("SingleMember", true), ("ClusterName", Topology.ToString()),
             ],
             Request = new RestoreRequest([.. Topology.Members.Where(m => !lost.Contains(m.Name))])

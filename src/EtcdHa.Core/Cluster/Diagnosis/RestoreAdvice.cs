@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class RestoreAdvice
 {
     public const string FromMember = "FromMember";
-    public const string SnapshotPath = "BackupPath";
+    public const string BackupPath = "BackupPath";
     public const string CannotRegainQuorum = "the members cannot regain the quorum";
 
     /// <summary>Returns the restore commands, or the step that must come before a restore.</summary>
@@ -335,7 +335,7 @@ internal static class RestoreAdvice
         string path = saved.Content.Path;
         string note = saved.Backup is { HasLeader: false } ? ", taken without a leader" : "";
         string content = BackupFindings.Describe(saved.Content, saved.Backup) + note;
-        Proposal restore = advice.Commands.Restore($"Restore the snapshot {Path.GetFileName(path)} ({content}).", SnapshotPath, path);
+        Proposal restore = advice.Commands.Restore($"Restore the snapshot {Path.GetFileName(path)} ({content}).", BackupPath, path);
         return new(WithSwitches(advice.Facts, saved, restore), copy, saved.Content.ConsistentIndex) { Snapshot = saved };
     }
 
@@ -353,7 +353,7 @@ internal static class RestoreAdvice
     {
         string reason = advice.Facts.NeedsRollback ? "" : ", because no reachable member has usable data";
         Proposal restore = advice.Commands.Restore(
-            $"Restore the cluster from a backup{reason}. To list your backups here, add -BackupPath.", SnapshotPath,
+            $"Restore the cluster from a backup{reason}. To list your backups here, add -BackupPath.", BackupPath,
             new Placeholder("snapshot"));
         return Losing(advice.Facts, restore, "writes made since the snapshot");
     }

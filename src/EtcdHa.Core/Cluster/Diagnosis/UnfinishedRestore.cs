@@ -171,7 +171,7 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
         bool hasOldData = Facts.OwnHosts.Any(host => !IsRestored(host));
         bool rollsBack = hasOldData && (_record.Switches.HasFlag(RestoreSwitches.Rollback) || Facts.RespondingClusterId is not null
             || RestoreRule.HasIntactMajority(Facts));
-        string parameter = survivor is null ? RestoreAdvice.SnapshotPath : RestoreAdvice.FromMember;
+        string parameter = survivor is null ? RestoreAdvice.BackupPath : RestoreAdvice.FromMember;
         Proposal restore = OnlyMember is { } only
             ? advice.Commands.RestoreAlone(only, snapshot)
             : advice.Commands.Restore("", parameter, snapshot ?? survivor!.Name, rollsBack);
@@ -206,7 +206,7 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
         string description = $"Restore the snapshot {name}, which has the data from before the rollback.";
         Proposal undo = Facts.Snapshots.FirstOrDefault(saved => Path.GetFileName(saved.Content.Path) == name) is { } found
             ? RestoreAdvice.WithSwitches(
-                Facts, found, advice.Commands.Restore(description, RestoreAdvice.SnapshotPath, found.Content.Path, replacesRunning: true))
+                Facts, found, advice.Commands.Restore(description, RestoreAdvice.BackupPath, found.Content.Path, replacesRunning: true))
             : Proposals.Manual($"{description} The file is in the staging folder from which the rollback was started. "
                 + "To get the command, run Get-EtcdCluster with that staging folder.");
         return [RestoreAdvice.IfHostsAreGone(Facts, undo.Discarding("the restored data", ChangeIsUnwanted, Unwanted))];

@@ -9,7 +9,7 @@ using EtcdHa.Core.Host.Kubelet;
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
-/// A restore or a rollback, with the operator's options. The data comes from <see cref="BackupPath"/> or from <see cref="Survivor"/>.
+/// A restore or a rollback, with the operator's options. The data comes from <see cref="SnapshotPath"/> or from <see cref="Survivor"/>.
 /// </summary>
 /// <param name="Targets">The members that are not named as lost.</param>
 internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : ChangeRequest(ClusterOperation.Restore, Targets)

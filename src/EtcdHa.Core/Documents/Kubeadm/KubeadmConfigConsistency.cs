@@ -8,8 +8,7 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 internal static class KubeadmConfigConsistency
 {
     /// <summary>Throws at the first setting that differs, and names the two files.</summary>
-    /// <param name="isVersionGiven">Whether the caller specified a Kubernetes version. If so, the files' versions are not compared.</param>
-    public static void Check(IReadOnlyList<KubeadmConfigFile> files, IReadOnlyList<KubeadmMember> members, bool isVersionGiven)
+    public static void Check(IReadOnlyList<KubeadmConfigFile> files, IReadOnlyList<KubeadmMember> members)
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
         IReadOnlyList<(string Name, MemberUrl Url)> all = LongestMemberList(members);
@@ -32,8 +31,7 @@ internal static class KubeadmConfigConsistency
                 i => GoDuration.Format(files[i].Config.CaCertificateValidityPeriod ?? defaults.CaCertificateValidity)),
             ("the health check timeout", i => GoDuration.Format(files[i].Config.HealthCheckTimeout ?? defaults.HealthCheckTimeout)),
         ];
-        string[] versions = isVersionGiven ? ["apiVersion", "kubernetesVersion"] : [];
-        foreach ((string what, Func<int, string?> value) in common.Where(c => !versions.Contains(c.What)))
+        foreach ((string what, Func<int, string?> value) in common)
         {
             int other = Enumerable.Range(1, files.Count - 1).FirstOrDefault(i => value(i) != value(0));
             if (other > 0)

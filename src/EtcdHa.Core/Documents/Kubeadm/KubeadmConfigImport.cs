@@ -12,16 +12,15 @@ internal sealed record KubeadmConfigText(string Source, string Text);
 /// </summary>
 internal static partial class KubeadmConfigImport
 {
-    /// <param name="kubernetesVersion">Overrides the version in the files, unless it is null.</param>
     /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: a file is malformed (with line and column).
     /// <c>KubeadmConfig…</c>: the files contradict each other or have settings that a topology cannot express. Also the errors of
     /// <see cref="TopologyRules.Validate"/>.</exception>
-    public static ValidatedTopology Read(IReadOnlyList<KubeadmConfigText> files, string? kubernetesVersion)
+    public static ValidatedTopology Read(IReadOnlyList<KubeadmConfigText> files)
     {
         KubeadmConfigFile[] read = [.. files.Select(f => KubeadmConfigReader.Read(f.Text, f.Source))];
         KubeadmMember[] members = [.. read.Select(f => new KubeadmMember(f))];
         List<string> warnings = [.. read.SelectMany(f => f.Warnings)];
-        ValidatedTopology validated = TopologyRules.Validate(Join(read, members, kubernetesVersion, warnings));
+        ValidatedTopology validated = TopologyRules.Validate(Join(read, members, warnings));
         foreach (KubeadmMember member in members)
         {
             member.CheckMatchesTopology(validated.Topology, warnings);
@@ -38,27 +37,25 @@ internal static partial class KubeadmConfigImport
     /// <param name="complete">Adds the settings that kubeadm's configuration cannot express, before the topology is validated.</param>
     public static ValidatedTopology Join(IReadOnlyList<KubeadmConfigFile> files, Func<EtcdTopology, EtcdTopology>? complete = null)
     {
-        EtcdTopology topology = Join(files, [.. files.Select(f => new KubeadmMember(f))], null, []);
+        EtcdTopology topology = Join(files, [.. files.Select(f => new KubeadmMember(f))], []);
         return TopologyRules.Validate(complete?.Invoke(topology) ?? topology);
     }
 
-    private static EtcdTopology Join(
-        IReadOnlyList<KubeadmConfigFile> files, KubeadmMember[] members, string? kubernetesVersion, List<string> warnings)
+    private static EtcdTopology Join(IReadOnlyList<KubeadmConfigFile> files, KubeadmMember[] members, List<string> warnings)
     {
         RejectDuplicateMembers(members);
-        KubeadmConfigConsistency.Check(files, members, isVersionGiven: kubernetesVersion is not null);
-        return Members(members, Settings(files[0], kubernetesVersion, warnings));
+        KubeadmConfigConsistency.Check(files, members);
+        return Members(members, Settings(files[0], warnings));
     }
 
-    private static EtcdTopology Settings(KubeadmConfigFile file, string? kubernetesVersion, List<string> warnings)
+    private static EtcdTopology Settings(KubeadmConfigFile file, List<string> warnings)
     {
         KubeadmEtcdConfig config = file.Config;
-        string version = kubernetesVersion ?? Release(file, warnings)
-            ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigVersionMissing, file.Source);
+        string version = Release(file, warnings) ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigVersionMissing, file.Source);
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = version };
         return defaults with
         {
-            KubeadmApiVersion = ApiVersion(file, version, isGiven: kubernetesVersion is not null, warnings),
+            KubeadmApiVersion = config.ApiVersion,
             ImageRepository = config.ImageRepository ?? config.ClusterImageRepository,
             ImageTag = config.ImageTag,
             DataDirectory = config.DataDirectory ?? defaults.DataDirectory,
@@ -82,21 +79,6 @@ internal static partial class KubeadmConfigImport
 
         warnings.Add($"{file.Source}: kubernetesVersion {version} is treated as {match.Groups[1].Value}.");
         return match.Groups[1].Value;
-    }
-
-    // Returns null if the kubeadm version that the user specified does not support the file's API version.
-    private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
-    {
-        string api = file.Config.ApiVersion;
-        KubernetesRelease release = KubernetesReleases.Find(KubernetesVersion.Parse(version), file.Config.ImageTag);
-        if (!isGiven || release.ApiVersions.Contains(api))
-        {
-            return api;
-        }
-
-        warnings.Add($"{file.Source}: kubeadm {release} does not support the API version {api}. "
-            + $"The topology uses the API version {release.ApiVersions[^1]} instead.");
-        return null;
     }
 
     private static EtcdKeyAlgorithm Algorithm(string source, string name) => KeyAlgorithmNames.Find(name)

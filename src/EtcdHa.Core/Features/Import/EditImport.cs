@@ -83,7 +83,7 @@ internal static class EditImport
     {
         if (edit.Kind == GeneratedFile.KubeadmConfig)
         {
-            return KubeadmConfigImport.Read([new(edit.Path, text)], kubernetesVersion: null);
+            return KubeadmConfigImport.Read([new(edit.Path, text)]);
         }
 
         EtcdMember member = edit.Member!;

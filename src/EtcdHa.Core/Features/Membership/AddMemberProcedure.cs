@@ -38,7 +38,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
                 Preconditions =
                 [
                     joining.RequireSafeJoinAsync,
-                    .. state.HasOldCertificates ? [] : (PhaseAction[])[token => Task.Run(CertificatesOf(joining).Missing, token)],
+                    .. state.HasOldCertificates ? [] : (PhaseAction[])[token => Task.Run(CertificatesOf(joining).ToIssue, token)],
                     state.HasOldData || state.HasOldCertificates ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
                 ],
             },

@@ -149,7 +149,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             bool hasOldData = state.WithOldData.Contains(member);
             PhaseAction[] checks =
             [
-                token => Task.Run(Context.Staging.Certificates(joining.Topology, member, Context.Clock.GetUtcNow()).Missing, token),
+                token => Task.Run(Context.Staging.Certificates(joining.Topology, member, Context.Clock.GetUtcNow()).ToIssue, token),
                 hasOldData ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
                 token => RequirePeerPortAsync(member, token),
                 .. state.IsListed(member) ? [] : beforeFirst,

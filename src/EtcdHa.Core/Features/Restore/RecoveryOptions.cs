@@ -44,7 +44,7 @@ internal static class RecoveryOptions
             DataLoss = action.DataLoss,
             Command = action.Command,
         };
-        object? path = action.Parameters.GetValueOrDefault(RestoreAdvice.SnapshotPath);
+        object? path = action.Parameters.GetValueOrDefault(RestoreAdvice.BackupPath);
         if (facts.Snapshots.FirstOrDefault(s => s.Content.Path.Equals(path)) is not var (snapshot, backup))
         {
             return option;

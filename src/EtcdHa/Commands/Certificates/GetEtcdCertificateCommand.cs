@@ -81,10 +81,13 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
     private protected override string Activity => "Checking certificates";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    // Without this check, a mistyped path would be reported as a staging folder without certificates.
-    private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
+    private protected override void Begin()
+    {
+        Verdict = new(Quiet);
 
-    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
+        // Without this check, a mistyped path would be reported as a staging folder without certificates.
+        this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
+    }
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
@@ -135,7 +138,7 @@ public sealed class GetEtcdCertificateCommand : ClusterCommand
             pipeline.WriteObjects(rows);
         }
 
-        cluster.HasPassed = rows.Length == 0 && inspected == places.Length;
+        Verdict!.Add(rows.Length == 0 && inspected == places.Length);
     }
 
     private Place[] Places(ClusterWork cluster, CertificateReview review, Action<EtcdCertificateStatus> found)

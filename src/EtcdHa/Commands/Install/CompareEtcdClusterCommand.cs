@@ -71,6 +71,8 @@ public sealed class CompareEtcdClusterCommand : ClusterCommand
         TopologyStore.RequireToken(topology);
     }
 
+    private protected override void Begin() => Verdict = new(Quiet);
+
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         bool hasFailed = false;
@@ -90,12 +92,10 @@ public sealed class CompareEtcdClusterCommand : ClusterCommand
 
         var comparer = new ClusterComparer(cluster.Context.With(events)) { SkipsMembers = SkipMembership };
         IReadOnlyList<EtcdDifference> differences = await comparer.CompareAsync(cluster.Request(new()), cancellationToken);
-        cluster.HasPassed = differences.Count == 0 && !hasFailed;
+        Verdict!.Add(differences.Count == 0 && !hasFailed);
         if (!Quiet)
         {
             cluster.Pipeline.WriteObjects(differences);
         }
     }
-
-    private protected override object? FinalResult(bool hasSucceeded) => Quiet ? hasSucceeded : null;
 }

@@ -56,7 +56,7 @@ public sealed class DnsMemberTests
         EtcdTopology topology = TopologyRules.Validate(Named with { KubernetesVersion = version, KubeadmApiVersion = null }).Topology;
 
         EtcdTopology imported = KubeadmConfigImport.Read(
-            [.. topology.Members.Select(m => new KubeadmConfigText(m.Name, KubeadmConfigWriter.Write(topology, m)))], null).Topology;
+            [.. topology.Members.Select(m => new KubeadmConfigText(m.Name, KubeadmConfigWriter.Write(topology, m)))]).Topology;
 
         Assert.Equal(
             topology.Members.Select(m => (m.ToString(), m.Address, m.DnsName)),
@@ -72,7 +72,7 @@ public sealed class DnsMemberTests
     public void A_member_with_a_DNS_name_but_no_known_address_is_refused()
     {
         var error = Assert.Throws<EtcdTopologyException>(() =>
-            KubeadmConfigImport.Read([new KubeadmConfigText("infra0", KubeadmConfigWriter.Write(Named, Named.Members[0]))], null));
+            KubeadmConfigImport.Read([new KubeadmConfigText("infra0", KubeadmConfigWriter.Write(Named, Named.Members[0]))]));
 
         Assert.Equal("KubeadmConfigMemberAddressUnknown", error.ErrorId);
         Assert.Contains("infra1", error.Message, StringComparison.Ordinal);

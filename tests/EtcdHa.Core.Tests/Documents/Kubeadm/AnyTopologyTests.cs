@@ -24,7 +24,7 @@ public class AnyTopologyTests
             string[] written = [.. topology.Members.Select(m => KubeadmConfigWriter.Write(topology, m))];
 
             EtcdTopology again =
-                KubeadmConfigImport.Read([.. written.Select((t, i) => new KubeadmConfigText($"{i}.yaml", t))], null).Topology;
+                KubeadmConfigImport.Read([.. written.Select((t, i) => new KubeadmConfigText($"{i}.yaml", t))]).Topology;
 
             Assert.Equal(written, again.Members.Select(m => KubeadmConfigWriter.Write(again, m)));
             foreach ((EtcdMember before, EtcdMember after) in topology.Members.Zip(again.Members))

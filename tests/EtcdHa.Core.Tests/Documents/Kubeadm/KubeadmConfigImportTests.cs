@@ -229,16 +229,6 @@ public sealed class KubeadmConfigImportTests
             StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Another_Kubernetes_version_upgrades_an_old_file_to_a_supported_API_version()
-    {
-        ValidatedTopology read =
-            KubeadmConfigImport.Read([new("a.yaml", Golden.Text("kubeadm-1.20.2/old-v1beta1/config.yaml"))], "v1.36.3");
-
-        Assert.Equal("v1beta4", read.Topology.KubeadmApiVersion);
-        Wording.Approve(read.Warnings);
-    }
-
     [Theory]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.2", "kubernetesVersion")]
     [InlineData("infra2=https://10.0.0.8:2380", "infra2=https://10.0.0.9:2380", "initial-cluster")]
@@ -251,19 +241,6 @@ public sealed class KubeadmConfigImportTests
         EtcdTopologyException error = Refused("KubeadmConfigConflict", Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), second);
 
         Wording.Mentions(error.Message, "0.yaml", "1.yaml", what);
-    }
-
-    [Fact]
-    public void Files_with_different_Kubernetes_versions_are_imported_only_if_a_version_is_given()
-    {
-        string old = File("v1.30.14", "v1beta3", 0, "http://127.0.0.1:2381");
-        KubeadmConfigText[] files = [new("old.yaml", old), new("new.yaml", File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381"))];
-
-        Assert.Contains(
-            "-KubernetesVersion",
-            Refused("KubeadmConfigConflict", [.. files.Select(f => f.Text)]).RecommendedAction,
-            StringComparison.Ordinal);
-        Assert.Equal("v1.36.3", KubeadmConfigImport.Read(files, "v1.36.3").Topology.KubernetesVersion);
     }
 
     [Theory]
@@ -352,7 +329,7 @@ public sealed class KubeadmConfigImportTests
     }
 
     private static ValidatedTopology Read(params string[] texts) =>
-        KubeadmConfigImport.Read([.. texts.Select((t, i) => new KubeadmConfigText($"{i}.yaml", t))], null);
+        KubeadmConfigImport.Read([.. texts.Select((t, i) => new KubeadmConfigText($"{i}.yaml", t))]);
 
     private static EtcdTopologyException Refused(string errorId, params string[] texts)
     {

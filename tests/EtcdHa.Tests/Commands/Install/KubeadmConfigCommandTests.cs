@@ -11,30 +11,13 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     [InlineData("v1.20.2", "v1beta2")]
     [InlineData("v1.30.14", "v1beta3")]
     [InlineData("v1.36.3", "v1beta4")]
-    public void The_API_version_follows_the_Kubernetes_version_and_the_files_can_be_imported_again(string version, string api)
+    public void The_API_version_follows_the_Kubernetes_version(string version, string api)
     {
         Run(
             $"$topology = {GuideTopology} -KubernetesVersion {version} -HealthCheckTimeout 10m; "
             + $"$configs = $topology | New-EtcdKubeadmConfig -StagingPath ./a");
         Assert.Equal(api, One<string>("$configs[0].ApiVersion"));
         Assert.Equal(api, One<string>("$topology.KubeadmApiVersion"));
-
-        Run("$again = Import-EtcdKubeadmConfig ./a/*/kubeadmcfg.yaml; $null = $again | New-EtcdKubeadmConfig -StagingPath ./b");
-
-        for (int i = 0; i < 3; i++)
-        {
-            Assert.Equal(File.ReadAllText(Folder[$"a/infra{i}/kubeadmcfg.yaml"]), File.ReadAllText(Folder[$"b/infra{i}/kubeadmcfg.yaml"]));
-        }
-
-        Assert.Equal(TimeSpan.FromMinutes(10), One<EtcdTopology>("$again").HealthCheckTimeout);
-    }
-
-    [Fact]
-    public void Paths_can_be_piped_into_Import_EtcdKubeadmConfig()
-    {
-        Run($"$configs = {GuideTopology} | New-EtcdKubeadmConfig");
-
-        Assert.Equal(3, One<EtcdTopology>("($configs | ForEach-Object { $_.Path }) | Import-EtcdKubeadmConfig").Members.Count);
     }
 
     [Fact]
@@ -50,30 +33,6 @@ public sealed class KubeadmConfigCommandTests : CommandTest
             "ClusterConfigurationOnlyUnsupported",
             "NewEtcdKubeadmConfig");
         Assert.False(Directory.Exists(Folder["none"]));
-    }
-
-    [Fact]
-    public void A_misspelt_field_is_an_error_with_its_line_and_column()
-    {
-        Folder.Write(
-            "a.yaml", "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\netcd:\n  local:\n    serverCertSans: [10.0.0.6]\n");
-
-        ErrorRecord error = Refusal("Import-EtcdKubeadmConfig ./a.yaml", "TopologyFileFieldUnknown", "ImportEtcdKubeadmConfig");
-
-        Assert.Contains("a.yaml(5,5)", error.Exception.Message, StringComparison.Ordinal);
-        Assert.Contains("'serverCertSANs'", error.Exception.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void One_missing_or_unreadable_file_fails_the_whole_import()
-    {
-        Run($"$null = {GuideTopology} | New-EtcdKubeadmConfig");
-
-        Refusal(
-            "Import-EtcdKubeadmConfig ./etcd-staging/infra0/kubeadmcfg.yaml, ./etcd-staging/infra9/kubeadmcfg.yaml",
-            "PathNotFound",
-            "ImportEtcdKubeadmConfig");
-        Refusal("Import-EtcdKubeadmConfig ./etcd-staging/infra0", "TopologyFileUnreadable", "ImportEtcdKubeadmConfig");
     }
 
     [Fact]
