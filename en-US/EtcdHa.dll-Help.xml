@@ -1725,6 +1725,414 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
+      <command:name>Clear-EtcdHost</command:name>
+      <command:verb>Clear</command:verb>
+      <command:noun>EtcdHost</command:noun>
+      <maml:description>
+        <maml:para>Uninstalls members from their hosts without deleting their data. etcd's member list is not changed.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>The cmdlet moves the etcd manifest out of the static pod folder and waits for etcd to exit. It then renames the member's files by adding a UTC time stamp. These files are the kubelet's drop-in and configuration file, the etcd certificates, kubeadmcfg.yaml and the data directory. Finally, the cmdlet restarts the kubelet. You can also use the cmdlet on a partly installed member. If the member is already uninstalled, the cmdlet reports Unchanged.</maml:para>
+      <maml:para>If Register-EtcdBackupSchedule installed a backup timer, the cmdlet removes the timer. The backups stay on the host. The backup schedule stays in the topology, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</maml:para>
+      <maml:para>Before it stops a member, the cmdlet inspects all hosts. If the member is the leader, the cmdlet transfers the leadership to another member. The cmdlet refuses to continue if the cluster would lose its quorum, or if too few members respond to confirm the quorum. Use -AllowQuorumLoss to continue anyway.</maml:para>
+      <maml:para>An uninstalled member stays in etcd's member list, so the cluster size does not change. To remove a member from the cluster, use Remove-EtcdMember.</maml:para>
+      <maml:para>To reinstall a member, first give its data directory its original name, and then run Install-EtcdCluster. With an empty data directory, the member cannot start, and etcd logs "has already been bootstrapped".</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Clear-EtcdHost</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The members to remove from their hosts. You must name them. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StopTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>90s</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowQuorumLoss</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the remaining members lose their quorum.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The members to remove from their hosts. You must name them. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>StopTimeout</maml:name>
+        <maml:description>
+          <maml:para>How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>90s</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowQuorumLoss</maml:name>
+        <maml:description>
+          <maml:para>Continues even if the remaining members lose their quorum.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>10</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>FailedMembers</maml:name>
+        <maml:description>
+          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdFailedMember[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>none</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: Uninstall one member ----------</maml:title>
+        <dev:code>Clear-EtcdHost ./etcd.yaml -Member infra2</dev:code>
+        <dev:remarks>
+          <maml:para>Shows the effect on the quorum and prompts for confirmation. The output includes the new paths of the renamed files.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 2: Preview the changes ----------</maml:title>
+        <dev:code>Clear-EtcdHost ./etcd.yaml -Member infra2 -WhatIf</dev:code>
+        <dev:remarks>
+          <maml:para>Inspects the hosts and changes nothing.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Operations</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
       <command:name>Compare-EtcdCluster</command:name>
       <command:verb>Compare</command:verb>
       <command:noun>EtcdCluster</command:noun>
@@ -2244,10 +2652,10 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Compare-EtcdSnapshot</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="0" aliases="PSPath">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="0" aliases="BackupPath, PSPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file. The file may be compressed.</maml:para>
+            <maml:para>The snapshot file, which may be compressed. For a folder, each of its backups is compared.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2355,10 +2763,10 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="0" aliases="PSPath">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="0" aliases="BackupPath, PSPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The path of the snapshot file. The file may be compressed.</maml:para>
+          <maml:para>The snapshot file, which may be compressed. For a folder, each of its backups is compared.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -2591,10 +2999,10 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The backup folders that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.</maml:para>
+            <maml:para>The backups that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2724,10 +3132,10 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>The backup folders that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.</maml:para>
+          <maml:para>The backups that you gave Get-EtcdCluster. They may have the only evidence of the break. Wildcards are allowed.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -3525,7 +3933,7 @@
           <dev:defaultValue>the topology's control plane hosts</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CertificatesDirectory</maml:name>
+          <maml:name>CertificatesDir</maml:name>
           <maml:description>
             <maml:para>The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.</maml:para>
           </maml:description>
@@ -3693,7 +4101,7 @@
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CertificatesDirectory</maml:name>
+          <maml:name>CertificatesDir</maml:name>
           <maml:description>
             <maml:para>The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.</maml:para>
           </maml:description>
@@ -3861,7 +4269,7 @@
         <dev:defaultValue>the topology's control plane hosts</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CertificatesDirectory</maml:name>
+        <maml:name>CertificatesDir</maml:name>
         <maml:description>
           <maml:para>The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.</maml:para>
         </maml:description>
@@ -4948,6 +5356,7 @@
       <maml:para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed key order. It contains only values that differ from the defaults, and no secrets. The same topology always produces the same file.</maml:para>
       <maml:para>Unless you use -NoSchema, the cmdlet also writes the JSON schema etcd-topology.schema.json to the same folder. Text editors can use the schema to validate the YAML file.</maml:para>
       <maml:para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology, use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</maml:para>
+      <maml:para>If the file describes the same cluster, it keeps what commands have recorded and the topology lacks: the cluster's ID, UID and token, the CA key host, the control plane hosts and the backup schedule. If -Force replaces the identity, a warning shows the old one.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5303,7 +5712,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Print the health in the format of etcdctl cluster-health ----------</maml:title>
-        <dev:code>Test-EtcdClusterHealth ./etcd.yaml | Format-EtcdHealth -Style V2</dev:code>
+        <dev:code>Test-EtcdClusterHealth ./etcd.yaml -ErrorAction Ignore | Format-EtcdHealth -Style V2</dev:code>
         <dev:remarks>
           <maml:para>Prints one line for each member. If all members are healthy, the last line is "cluster is healthy".</maml:para>
           <maml:para></maml:para>
@@ -5311,7 +5720,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Exit a script with the exit code of etcdctl ----------</maml:title>
-        <dev:code>$health = Test-EtcdClusterHealth ./etcd.yaml | Format-EtcdHealth; $health.Lines; exit $health.ExitCode</dev:code>
+        <dev:code>$health = Test-EtcdClusterHealth ./etcd.yaml -ErrorAction Ignore | Format-EtcdHealth; $health.Lines; exit $health.ExitCode</dev:code>
         <dev:remarks>
           <maml:para>Prints the same text as "etcdctl endpoint health". The script exits with 0 if all endpoints are healthy, and with 1 otherwise.</maml:para>
           <maml:para></maml:para>
@@ -5319,7 +5728,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Produce JSON in the format of etcdctl ----------</maml:title>
-        <dev:code>(Test-EtcdClusterHealth ./etcd.yaml | Format-EtcdHealth -Output Json).OutputLines | ConvertFrom-Json</dev:code>
+        <dev:code>(Test-EtcdClusterHealth ./etcd.yaml -ErrorAction Ignore | Format-EtcdHealth -Output Json).OutputLines | ConvertFrom-Json</dev:code>
         <dev:remarks>
           <maml:para>Parses JSON that matches the output of "etcdctl endpoint health -w json".</maml:para>
           <maml:para></maml:para>
@@ -5374,7 +5783,7 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-EtcdBackup</maml:name>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="BackupPath">
           <maml:name>Path</maml:name>
           <maml:description>
             <maml:para>The backup folders. Wildcards are allowed. The default is the current location.</maml:para>
@@ -5389,7 +5798,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="BackupPath">
         <maml:name>Path</maml:name>
         <maml:description>
           <maml:para>The backup folders. Wildcards are allowed. The default is the current location.</maml:para>
@@ -6301,10 +6710,10 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The folders to search for each cluster's backups. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+            <maml:para>The backups of the clusters, as folders or files. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6445,10 +6854,10 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The folders to search for each cluster's backups. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+            <maml:para>The backups of the clusters, as folders or files. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6579,10 +6988,10 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>The folders to search for each cluster's backups. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
+          <maml:para>The backups of the clusters, as folders or files. If a cluster may need a restore, snapshots from etcdctl are read too. Wildcards are allowed. An unreadable folder causes an error, but the clusters are still queried.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -7770,6 +8179,18 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The members to return. The cmdlet queries the whole cluster in any case. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
           <maml:description>
@@ -7854,18 +8275,6 @@
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The members to return. The cmdlet queries the whole cluster in any case. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -7892,6 +8301,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The members to return. The cmdlet queries the whole cluster in any case. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Timeout</maml:name>
@@ -7976,18 +8397,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The members to return. The cmdlet queries the whole cluster in any case. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -8660,7 +9069,7 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
             <maml:para>The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Files that are not snapshots are ignored.</maml:para>
@@ -8783,7 +9192,7 @@
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
         <maml:description>
           <maml:para>The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Files that are not snapshots are ignored.</maml:para>
@@ -9995,7 +10404,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. Specify this parameter or -Topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10007,7 +10416,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology to pass on to the next cmdlet in the pipeline.</maml:para>
+            <maml:para>The topology of the cluster that gets the CA, or the path of its file. It is passed on in the pipeline.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -10079,7 +10488,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. Specify this parameter or -Topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10091,7 +10500,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology to pass on to the next cmdlet in the pipeline.</maml:para>
+            <maml:para>The topology of the cluster that gets the CA, or the path of its file. It is passed on in the pipeline.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -10175,7 +10584,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+          <maml:para>The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. Specify this parameter or -Topology.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -10187,7 +10596,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="named" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology to pass on to the next cmdlet in the pipeline.</maml:para>
+          <maml:para>The topology of the cluster that gets the CA, or the path of its file. It is passed on in the pipeline.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -10258,7 +10667,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Use your own CA ----------</maml:title>
-        <dev:code>Import-EtcdCertificateAuthority -CertificatePath ./ca.crt -KeyPath ./ca.key -StagingPath ./etcd-staging</dev:code>
+        <dev:code>Import-EtcdCertificateAuthority ./ca.crt ./ca.key -Topology ./etcd.yaml</dev:code>
         <dev:remarks>
           <maml:para>Copies the files into the staging folder. The originals are kept.</maml:para>
           <maml:para></maml:para>
@@ -11024,187 +11433,6 @@
         <dev:code>Import-EtcdCluster ./etcd.yaml -Refresh</dev:code>
         <dev:remarks>
           <maml:para>Updates etcd.yaml and the etcd-staging folder in the same directory. After a CA rotation, add -IncludeCaKey to copy the new CA key.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_RescueStackedCluster</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_MigrateToExternalEtcd</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
-      <command:name>Import-EtcdKubeadmConfig</command:name>
-      <command:verb>Import</command:verb>
-      <command:noun>EtcdKubeadmConfig</command:noun>
-      <maml:description>
-        <maml:para>Creates a topology from the kubeadm configuration files of a cluster's members.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>Each member has one kubeadm configuration file, in API version v1beta1, v1beta2, v1beta3 or v1beta4. You do not need the file of every member, because the initial-cluster setting in each file lists all members. All files must belong to the same cluster.</maml:para>
-      <maml:para>If a file has an unknown, misspelled or duplicate field, the cmdlet reports an error with the field's line and column. This is stricter than kubeadm, which only warns. For example, if the name of a SAN field is misspelled, kubeadm issues certificates that lack those SANs.</maml:para>
-      <maml:para>The cmdlet also reports an error if the files contradict each other, or if they contain a setting that a topology cannot represent. Fields and YAML documents that do not affect etcd are ignored, with a warning.</maml:para>
-      <maml:para>kubeadm configuration files contain no SSH settings. To add SSH settings, export the topology and edit the topology file.</maml:para>
-      <maml:para>See about_EtcdHa_TakeOverCluster.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Import-EtcdKubeadmConfig</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
-          <maml:name>Path</maml:name>
-          <maml:description>
-            <maml:para>The paths of the members' configuration files. Wildcards are allowed.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubernetesVersion</maml:name>
-          <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the kubeadm configuration files. This parameter is required if those files specify no version, or specify a label such as "stable" instead of a version number.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the files</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Import-EtcdKubeadmConfig</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
-          <maml:name>LiteralPath</maml:name>
-          <maml:description>
-            <maml:para>The paths of the members' configuration files. Wildcards are not expanded.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubernetesVersion</maml:name>
-          <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the kubeadm configuration files. This parameter is required if those files specify no version, or specify a label such as "stable" instead of a version number.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>from the files</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue)" position="0" aliases="none">
-        <maml:name>Path</maml:name>
-        <maml:description>
-          <maml:para>The paths of the members' configuration files. Wildcards are allowed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
-        <maml:name>LiteralPath</maml:name>
-        <maml:description>
-          <maml:para>The paths of the members' configuration files. Wildcards are not expanded.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubernetesVersion</maml:name>
-        <maml:description>
-          <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the kubeadm configuration files. This parameter is required if those files specify no version, or specify a label such as "stable" instead of a version number.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>from the files</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>System.String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para></maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Import files that were created with the kubeadm HA etcd guide ----------</maml:title>
-        <dev:code>$topology = Import-EtcdKubeadmConfig ./etcd-staging/*/kubeadmcfg.yaml</dev:code>
-        <dev:remarks>
-          <maml:para>The kubeadm HA etcd guide has a script that writes one kubeadmcfg.yaml for each host. This command reads those files.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Convert a configuration for a newer Kubernetes version ----------</maml:title>
-        <dev:code>Import-EtcdKubeadmConfig ./old.yaml -KubernetesVersion v1.36.3 | New-EtcdKubeadmConfig -StagingPath ./new</dev:code>
-        <dev:remarks>
-          <maml:para>Reads old.yaml and writes the configuration to ./new, in a kubeadm API version that Kubernetes v1.36.3 supports.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -15100,6 +15328,536 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
+      <command:name>New-EtcdDrillCluster</command:name>
+      <command:verb>New</command:verb>
+      <command:noun>EtcdDrillCluster</command:noun>
+      <maml:description>
+        <maml:para>Restores a backup as a separate cluster on spare hosts, to rehearse a recovery.</maml:para>
+      </maml:description>
+    </command:details>
+    <maml:description>
+      <maml:para>The copy consists of the members in -Address. It has its own name, UID, CA, topology file and staging folder. It has no control plane and no backup schedule.</maml:para>
+      <maml:para>The cmdlet never connects to the original cluster, and changes none of its files. It refuses a host that the original's topology lists, or that has the data or the certificates of another cluster.</maml:para>
+      <maml:para>The checks and the phases are those of Restore-EtcdCluster. To resume after an interruption, run the same command again. To remove the copy, run Uninstall-EtcdCluster with its topology.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>See about_EtcdHa_RestoreDrill.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>New-EtcdDrillCluster</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The topology of the original cluster, or the path of its file. The default is the topology in the backup.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Name</maml:name>
+          <maml:description>
+            <maml:para>The name of the copy. It must differ from the name of the original.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Address</maml:name>
+          <maml:description>
+            <maml:para>The members of the copy and their spare hosts, as NAME=ADDRESS. Use the original's member names.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>BackupPath</maml:name>
+          <maml:description>
+            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Destination</maml:name>
+          <maml:description>
+            <maml:para>The folder for the copy's etcd.yaml and staging folder.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>a folder with the name of the copy</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterName</maml:name>
+          <maml:description>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. For a drill, specify the name of the original cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SkipHashCheck</maml:name>
+          <maml:description>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SourceCluster</maml:name>
+          <maml:description>
+            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AllowOldRevision</maml:name>
+          <maml:description>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>HealthTimeout</maml:name>
+          <maml:description>
+            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+          <dev:type>
+            <maml:name>TimeSpan</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>2m</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FailureLimit</maml:name>
+          <maml:description>
+            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+        <maml:name>Topology</maml:name>
+        <maml:description>
+          <maml:para>The topology of the original cluster, or the path of its file. The default is the topology in the backup.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>The name of the copy. It must differ from the name of the original.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Address</maml:name>
+        <maml:description>
+          <maml:para>The members of the copy and their spare hosts, as NAME=ADDRESS. Use the original's member names.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>BackupPath</maml:name>
+        <maml:description>
+          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Destination</maml:name>
+        <maml:description>
+          <maml:para>The folder for the copy's etcd.yaml and staging folder.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>a folder with the name of the copy</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterName</maml:name>
+        <maml:description>
+          <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. For a drill, specify the name of the original cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SkipHashCheck</maml:name>
+        <maml:description>
+          <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SourceCluster</maml:name>
+        <maml:description>
+          <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowOldRevision</maml:name>
+        <maml:description>
+          <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>HealthTimeout</maml:name>
+        <maml:description>
+          <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
+        <dev:type>
+          <maml:name>TimeSpan</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>2m</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>Credential</maml:name>
+        <maml:description>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+        <dev:type>
+          <maml:name>PSCredential</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SudoPassword</maml:name>
+        <maml:description>
+          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>KeyPassphrase</maml:name>
+        <maml:description>
+          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+        <dev:type>
+          <maml:name>SecureString</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ThrottleLimit</maml:name>
+        <maml:description>
+          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>16</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FailureLimit</maml:name>
+        <maml:description>
+          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>StagingPath</maml:name>
+        <maml:description>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>etcd-staging</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+    </command:parameters>
+    <command:inputTypes>
+      <command:inputType>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdTopology</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
+        </maml:description>
+      </command:inputType>
+    </command:inputTypes>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>EtcdHa.EtcdOperation</maml:name>
+          <maml:uri />
+        </dev:type>
+        <maml:description>
+          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
+        </maml:description>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>---------- Example 1: Restore the newest backup on one spare host ----------</maml:title>
+        <dev:code>New-EtcdDrillCluster -BackupPath ./backups -ClusterName prod -Name drill -Address infra0=10.0.2.6</dev:code>
+        <dev:remarks>
+          <maml:para>Creates the cluster drill with one member, and its topology in ./drill/etcd.yaml.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+    <command:relatedLinks>
+      <maml:navigationLink>
+        <maml:linkText>etcd disaster recovery: https://etcd.io/docs/v3.6/op-guide/recovery/</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_LastMember</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Rebuild</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DeletedObjects</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Rollback</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DataLoss</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RestoreDrill</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+    </command:relatedLinks>
+  </command:command>
+  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
+    <command:details>
       <command:name>New-EtcdExternalConfig</command:name>
       <command:verb>New</command:verb>
       <command:noun>EtcdExternalConfig</command:noun>
@@ -15981,6 +16739,30 @@
           <dev:defaultValue>the address</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>SshUser</maml:name>
+          <maml:description>
+            <maml:para>The SSH user of this member's host. It replaces the user in -SshTarget.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>SshPort</maml:name>
+          <maml:description>
+            <maml:para>The SSH port of this member's host. It replaces the port in -SshTarget.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>from the topology</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>ClientPort</maml:name>
           <maml:description>
             <maml:para>The client port. The default is the port in the topology, normally 2379.</maml:para>
@@ -16016,8 +16798,8 @@
           </dev:type>
           <dev:defaultValue>from the topology</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ServerCertSans">
-          <maml:name>ServerCertSan</maml:name>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ServerCertSan">
+          <maml:name>ServerCertSans</maml:name>
           <maml:description>
             <maml:para>Additional subject alternative names (SANs) for the server certificate: IP addresses, DNS names or wildcard names.</maml:para>
           </maml:description>
@@ -16028,8 +16810,8 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PeerCertSans">
-          <maml:name>PeerCertSan</maml:name>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PeerCertSan">
+          <maml:name>PeerCertSans</maml:name>
           <maml:description>
             <maml:para>Additional subject alternative names (SANs) for the peer certificate.</maml:para>
           </maml:description>
@@ -16040,8 +16822,8 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraArgs">
-          <maml:name>ExtraArg</maml:name>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraArg">
+          <maml:name>ExtraArgs</maml:name>
           <maml:description>
             <maml:para>Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. These arguments are added after the topology's extra arguments. If the topology sets an argument with the same name, the member's value is used.</maml:para>
           </maml:description>
@@ -16052,8 +16834,8 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraEnvs">
-          <maml:name>ExtraEnv</maml:name>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraEnv">
+          <maml:name>ExtraEnvs</maml:name>
           <maml:description>
             <maml:para>Extra environment variables for this member's etcd container. They override the topology's variables with the same name. To set a fixed value, use NAME=value or @{ NAME = value }. To take the value from a pod field, use a hashtable such as @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. This parameter requires kubeadm API version v1beta4.</maml:para>
           </maml:description>
@@ -16128,6 +16910,30 @@
         <dev:defaultValue>the address</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>SshUser</maml:name>
+        <maml:description>
+          <maml:para>The SSH user of this member's host. It replaces the user in -SshTarget.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+        <dev:type>
+          <maml:name>String</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>SshPort</maml:name>
+        <maml:description>
+          <maml:para>The SSH port of this member's host. It replaces the port in -SshTarget.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+        <dev:type>
+          <maml:name>Int32</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>from the topology</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>ClientPort</maml:name>
         <maml:description>
           <maml:para>The client port. The default is the port in the topology, normally 2379.</maml:para>
@@ -16163,8 +16969,8 @@
         </dev:type>
         <dev:defaultValue>from the topology</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ServerCertSans">
-        <maml:name>ServerCertSan</maml:name>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ServerCertSan">
+        <maml:name>ServerCertSans</maml:name>
         <maml:description>
           <maml:para>Additional subject alternative names (SANs) for the server certificate: IP addresses, DNS names or wildcard names.</maml:para>
         </maml:description>
@@ -16175,8 +16981,8 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PeerCertSans">
-        <maml:name>PeerCertSan</maml:name>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PeerCertSan">
+        <maml:name>PeerCertSans</maml:name>
         <maml:description>
           <maml:para>Additional subject alternative names (SANs) for the peer certificate.</maml:para>
         </maml:description>
@@ -16187,8 +16993,8 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraArgs">
-        <maml:name>ExtraArg</maml:name>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraArg">
+        <maml:name>ExtraArgs</maml:name>
         <maml:description>
           <maml:para>Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. These arguments are added after the topology's extra arguments. If the topology sets an argument with the same name, the member's value is used.</maml:para>
         </maml:description>
@@ -16199,8 +17005,8 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraEnvs">
-        <maml:name>ExtraEnv</maml:name>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraEnv">
+        <maml:name>ExtraEnvs</maml:name>
         <maml:description>
           <maml:para>Extra environment variables for this member's etcd container. They override the topology's variables with the same name. To set a fixed value, use NAME=value or @{ NAME = value }. To take the value from a pod field, use a hashtable such as @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. This parameter requires kubeadm API version v1beta4.</maml:para>
         </maml:description>
@@ -16301,7 +17107,7 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>New-EtcdSshTarget</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="ComputerName">
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="Host, ComputerName">
           <maml:name>HostName</maml:name>
           <maml:description>
             <maml:para>The IP address or DNS name of the host, or a Host alias from ~/.ssh/config. You can also specify user@host:port. In that case, -UserName and -Port override the user and the port in that string.</maml:para>
@@ -16325,7 +17131,7 @@
           </dev:type>
           <dev:defaultValue>22</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="User">
           <maml:name>UserName</maml:name>
           <maml:description>
             <maml:para>The user to log in as: root, or a user who can use sudo. If you omit this parameter, the user is taken from the topology or else from the OpenSSH configuration file. If neither sets a user, the name of the current local user is used.</maml:para>
@@ -16541,7 +17347,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="ComputerName">
+      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="Host, ComputerName">
         <maml:name>HostName</maml:name>
         <maml:description>
           <maml:para>The IP address or DNS name of the host, or a Host alias from ~/.ssh/config. You can also specify user@host:port. In that case, -UserName and -Port override the user and the port in that string.</maml:para>
@@ -16565,7 +17371,7 @@
         </dev:type>
         <dev:defaultValue>22</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="User">
         <maml:name>UserName</maml:name>
         <maml:description>
           <maml:para>The user to log in as: root, or a user who can use sudo. If you omit this parameter, the user is taken from the topology or else from the OpenSSH configuration file. If neither sets a user, the name of the current local user is used.</maml:para>
@@ -17201,8 +18007,8 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
-          <maml:name>DataDirectory</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>DataDir</maml:name>
           <maml:description>
             <maml:para>The etcd data directory on the hosts.</maml:para>
           </maml:description>
@@ -17213,8 +18019,8 @@
           </dev:type>
           <dev:defaultValue>/var/lib/etcd</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CertificatesDir, CertDir">
-          <maml:name>CertificatesDirectory</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CertificatesDir</maml:name>
           <maml:description>
             <maml:para>The certificates directory on the hosts.</maml:para>
           </maml:description>
@@ -17261,8 +18067,8 @@
           </dev:type>
           <dev:defaultValue>2381</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="EncryptionAlgorithm">
-          <maml:name>KeyAlgorithm</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>EncryptionAlgorithm</maml:name>
           <maml:description>
             <maml:para>Key algorithm of all certificates: RSA-2048 (kubeadm's default), RSA-3072, RSA-4096, ECDSA-P256, or ECDSA-P384 (kubeadm 1.34 and newer).</maml:para>
           </maml:description>
@@ -17280,8 +18086,8 @@
           </dev:type>
           <dev:defaultValue>Rsa2048</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CertificateValidityPeriod">
-          <maml:name>CertificateValidity</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CertificateValidityPeriod</maml:name>
           <maml:description>
             <maml:para>The validity period of all certificates except the CA, as a TimeSpan or a duration such as 8760h (the default).</maml:para>
           </maml:description>
@@ -17292,8 +18098,8 @@
           </dev:type>
           <dev:defaultValue>8760h</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CaCertificateValidityPeriod">
-          <maml:name>CaCertificateValidity</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaCertificateValidityPeriod</maml:name>
           <maml:description>
             <maml:para>The validity period of the CA, as a TimeSpan or a duration such as 87600h (the default).</maml:para>
           </maml:description>
@@ -17406,7 +18212,7 @@
           <dev:defaultValue>detected on the host</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
+          <maml:name>KubeletSettings</maml:name>
           <maml:description>
             <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. Requires kubelet 1.27 or later. You cannot override the fields that EtcdHa sets in order to run etcd.</maml:para>
           </maml:description>
@@ -17430,7 +18236,7 @@
           <dev:defaultValue>4m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExtraArg</maml:name>
+          <maml:name>ExtraArgs</maml:name>
           <maml:description>
             <maml:para>Extra etcd arguments, as name=value strings or a hashtable such as @{ 'quota-backend-bytes' = 8GB }.</maml:para>
           </maml:description>
@@ -17442,7 +18248,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExtraEnv</maml:name>
+          <maml:name>ExtraEnvs</maml:name>
           <maml:description>
             <maml:para>Extra environment variables for the etcd container. Specify each variable as NAME=value or @{ NAME = value }. To take the value from a pod field, use the form @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. Requires the kubeadm API v1beta4.</maml:para>
           </maml:description>
@@ -17454,7 +18260,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ServerCertSan</maml:name>
+          <maml:name>ServerCertSans</maml:name>
           <maml:description>
             <maml:para>Additional subject alternative names (SANs) for every server certificate.</maml:para>
           </maml:description>
@@ -17466,7 +18272,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>PeerCertSan</maml:name>
+          <maml:name>PeerCertSans</maml:name>
           <maml:description>
             <maml:para>Additional subject alternative names (SANs) for every peer certificate.</maml:para>
           </maml:description>
@@ -17711,8 +18517,8 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
-          <maml:name>DataDirectory</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>DataDir</maml:name>
           <maml:description>
             <maml:para>The etcd data directory on the hosts.</maml:para>
           </maml:description>
@@ -17723,8 +18529,8 @@
           </dev:type>
           <dev:defaultValue>/var/lib/etcd</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CertificatesDir, CertDir">
-          <maml:name>CertificatesDirectory</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CertificatesDir</maml:name>
           <maml:description>
             <maml:para>The certificates directory on the hosts.</maml:para>
           </maml:description>
@@ -17771,8 +18577,8 @@
           </dev:type>
           <dev:defaultValue>2381</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="EncryptionAlgorithm">
-          <maml:name>KeyAlgorithm</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>EncryptionAlgorithm</maml:name>
           <maml:description>
             <maml:para>Key algorithm of all certificates: RSA-2048 (kubeadm's default), RSA-3072, RSA-4096, ECDSA-P256, or ECDSA-P384 (kubeadm 1.34 and newer).</maml:para>
           </maml:description>
@@ -17790,8 +18596,8 @@
           </dev:type>
           <dev:defaultValue>Rsa2048</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CertificateValidityPeriod">
-          <maml:name>CertificateValidity</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CertificateValidityPeriod</maml:name>
           <maml:description>
             <maml:para>The validity period of all certificates except the CA, as a TimeSpan or a duration such as 8760h (the default).</maml:para>
           </maml:description>
@@ -17802,8 +18608,8 @@
           </dev:type>
           <dev:defaultValue>8760h</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CaCertificateValidityPeriod">
-          <maml:name>CaCertificateValidity</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>CaCertificateValidityPeriod</maml:name>
           <maml:description>
             <maml:para>The validity period of the CA, as a TimeSpan or a duration such as 87600h (the default).</maml:para>
           </maml:description>
@@ -17916,7 +18722,7 @@
           <dev:defaultValue>detected on the host</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KubeletSetting</maml:name>
+          <maml:name>KubeletSettings</maml:name>
           <maml:description>
             <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. Requires kubelet 1.27 or later. You cannot override the fields that EtcdHa sets in order to run etcd.</maml:para>
           </maml:description>
@@ -17940,7 +18746,7 @@
           <dev:defaultValue>4m</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExtraArg</maml:name>
+          <maml:name>ExtraArgs</maml:name>
           <maml:description>
             <maml:para>Extra etcd arguments, as name=value strings or a hashtable such as @{ 'quota-backend-bytes' = 8GB }.</maml:para>
           </maml:description>
@@ -17952,7 +18758,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ExtraEnv</maml:name>
+          <maml:name>ExtraEnvs</maml:name>
           <maml:description>
             <maml:para>Extra environment variables for the etcd container. Specify each variable as NAME=value or @{ NAME = value }. To take the value from a pod field, use the form @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. Requires the kubeadm API v1beta4.</maml:para>
           </maml:description>
@@ -17964,7 +18770,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ServerCertSan</maml:name>
+          <maml:name>ServerCertSans</maml:name>
           <maml:description>
             <maml:para>Additional subject alternative names (SANs) for every server certificate.</maml:para>
           </maml:description>
@@ -17976,7 +18782,7 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>PeerCertSan</maml:name>
+          <maml:name>PeerCertSans</maml:name>
           <maml:description>
             <maml:para>Additional subject alternative names (SANs) for every peer certificate.</maml:para>
           </maml:description>
@@ -18211,8 +19017,8 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
-        <maml:name>DataDirectory</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>DataDir</maml:name>
         <maml:description>
           <maml:para>The etcd data directory on the hosts.</maml:para>
         </maml:description>
@@ -18223,8 +19029,8 @@
         </dev:type>
         <dev:defaultValue>/var/lib/etcd</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CertificatesDir, CertDir">
-        <maml:name>CertificatesDirectory</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CertificatesDir</maml:name>
         <maml:description>
           <maml:para>The certificates directory on the hosts.</maml:para>
         </maml:description>
@@ -18271,8 +19077,8 @@
         </dev:type>
         <dev:defaultValue>2381</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="EncryptionAlgorithm">
-        <maml:name>KeyAlgorithm</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>EncryptionAlgorithm</maml:name>
         <maml:description>
           <maml:para>Key algorithm of all certificates: RSA-2048 (kubeadm's default), RSA-3072, RSA-4096, ECDSA-P256, or ECDSA-P384 (kubeadm 1.34 and newer).</maml:para>
         </maml:description>
@@ -18283,8 +19089,8 @@
         </dev:type>
         <dev:defaultValue>Rsa2048</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CertificateValidityPeriod">
-        <maml:name>CertificateValidity</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CertificateValidityPeriod</maml:name>
         <maml:description>
           <maml:para>The validity period of all certificates except the CA, as a TimeSpan or a duration such as 8760h (the default).</maml:para>
         </maml:description>
@@ -18295,8 +19101,8 @@
         </dev:type>
         <dev:defaultValue>8760h</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="CaCertificateValidityPeriod">
-        <maml:name>CaCertificateValidity</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>CaCertificateValidityPeriod</maml:name>
         <maml:description>
           <maml:para>The validity period of the CA, as a TimeSpan or a duration such as 87600h (the default).</maml:para>
         </maml:description>
@@ -18404,7 +19210,7 @@
         <dev:defaultValue>detected on the host</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KubeletSetting</maml:name>
+        <maml:name>KubeletSettings</maml:name>
         <maml:description>
           <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. Requires kubelet 1.27 or later. You cannot override the fields that EtcdHa sets in order to run etcd.</maml:para>
         </maml:description>
@@ -18428,7 +19234,7 @@
         <dev:defaultValue>4m</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExtraArg</maml:name>
+        <maml:name>ExtraArgs</maml:name>
         <maml:description>
           <maml:para>Extra etcd arguments, as name=value strings or a hashtable such as @{ 'quota-backend-bytes' = 8GB }.</maml:para>
         </maml:description>
@@ -18440,7 +19246,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ExtraEnv</maml:name>
+        <maml:name>ExtraEnvs</maml:name>
         <maml:description>
           <maml:para>Extra environment variables for the etcd container. Specify each variable as NAME=value or @{ NAME = value }. To take the value from a pod field, use the form @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. Requires the kubeadm API v1beta4.</maml:para>
         </maml:description>
@@ -18452,7 +19258,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ServerCertSan</maml:name>
+        <maml:name>ServerCertSans</maml:name>
         <maml:description>
           <maml:para>Additional subject alternative names (SANs) for every server certificate.</maml:para>
         </maml:description>
@@ -18464,7 +19270,7 @@
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>PeerCertSan</maml:name>
+        <maml:name>PeerCertSans</maml:name>
         <maml:description>
           <maml:para>Additional subject alternative names (SANs) for every peer certificate.</maml:para>
         </maml:description>
@@ -19177,10 +19983,10 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Protect-EtcdSnapshot</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="LiteralPath, PSPath">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath, LiteralPath, PSPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file. Wildcards are not expanded.</maml:para>
+            <maml:para>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -19226,10 +20032,10 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="LiteralPath, PSPath">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath, LiteralPath, PSPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The path of the snapshot file. Wildcards are not expanded.</maml:para>
+          <maml:para>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -20242,7 +21048,7 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
             <maml:para>The name of the member to remove. Wildcards are allowed, but must match one member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
@@ -20554,6 +21360,18 @@
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The name of the member to remove. Wildcards are allowed, but must match one member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>MemberId</maml:name>
         <maml:description>
@@ -20565,18 +21383,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The name of the member to remove. Wildcards are allowed, but must match one member. If you pipe in an object that has a Member property, the cmdlet takes the member from that property.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>FinishUpgrade</maml:name>
@@ -21104,6 +21910,18 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The member to repair. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
           <maml:description>
@@ -21263,18 +22081,6 @@
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The member to repair. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -21323,6 +22129,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The member to repair. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
@@ -21480,18 +22298,6 @@
         </dev:type>
         <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The member to repair. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
@@ -21638,6 +22444,18 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The members to restart, one at a time. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
@@ -21733,18 +22551,6 @@
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The members to restart, one at a time. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -21793,6 +22599,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The members to restart, one at a time. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -21889,18 +22707,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The members to restart, one at a time. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -22020,14 +22826,14 @@
       <command:verb>Restore</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Restores a cluster from a backup or a surviving member. Also rolls back a running cluster, or creates a copy for a drill.</maml:para>
+        <maml:para>Restores a cluster from a backup or a surviving member. Also rolls back a running cluster.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
       <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run Get-EtcdRecoveryOption first to compare the ways to recover the cluster. The plan states what will be lost.</maml:para>
-      <maml:para>The cmdlet has five jobs, and the syntax shows the parameters of each. By default, it restores a cluster that has lost its quorum. With -Rollback, it replaces the data of a running cluster. With -SingleMember, it brings back the only survivor. With -Destination instead of a topology, it rebuilds a cluster from a backup alone. With -Name, it creates a copy for a drill.</maml:para>
+      <maml:para>The data comes from -BackupPath or from -FromMember. By default, the cmdlet restores a cluster that has lost its quorum. With -Rollback, it replaces the data of a running cluster. With -SingleMember, it brings back the only survivor. With -Destination instead of a topology, it rebuilds a cluster from a backup alone. For a rehearsal, use New-EtcdDrillCluster.</maml:para>
       <maml:para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
-      <maml:para>Before its first change, the cmdlet contacts every other peer that the snapshot, the topology or a host's data names. If one still serves this cluster, the cmdlet refuses. If one does not answer, name its address with -LostMember, unless the cluster has removed it. A copy for a drill needs neither.</maml:para>
+      <maml:para>Before its first change, the cmdlet contacts every other peer that the snapshot, the topology or a host's data names. If one still serves this cluster, the cmdlet refuses. If one does not answer, name its address with -LostMember, unless the cluster has removed it. If the cmdlet refuses for lack of such a confirmation, the error lists all that are missing.</maml:para>
       <maml:para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath. Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</maml:para>
       <maml:para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed with gzip, zstd or zip.</maml:para>
       <maml:para>The plan of a rollback counts the keys that it deletes, brings back and changes, by Kubernetes resource type. The cmdlet compares the revisions of the keys, and reads no values from the cluster. If the count fails or takes more than 30 seconds, the plan says so, and the rollback can still run. With -FromMember, that member must be running, and it is compared with one other member.</maml:para>
@@ -22039,12 +22845,12 @@
       <maml:para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. The cmdlet also restarts the controller managers and schedulers on those hosts. You must restart the kubelets and operators yourself, as a warning shows.</maml:para>
       <maml:para>To resume an interrupted restore, run the same command again. Get-EtcdCluster shows that command, and how to abandon the restore instead. On another workstation, first import the cluster with Import-EtcdCluster.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
-      <maml:para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild, about_EtcdHa_Rollback and about_EtcdHa_RestoreDrill.</maml:para>
+      <maml:para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild and about_EtcdHa_Rollback.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
@@ -22056,10 +22862,10 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SnapshotPath</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+          <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
+            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -22068,17 +22874,16 @@
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Rollback</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
-            <maml:name>String[]</maml:name>
+            <maml:name>SwitchParameter</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SingleMember</maml:name>
@@ -22104,750 +22909,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaKeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SkipHashCheck</maml:name>
-          <maml:description>
-            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowMissingEncryptionKey</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-          <maml:name>Backup</maml:name>
-          <maml:description>
-            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdBackup</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
-          <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Address</maml:name>
-          <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CopyName</maml:name>
-          <maml:description>
-            <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SkipHashCheck</maml:name>
-          <maml:description>
-            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SnapshotPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
-          <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Address</maml:name>
-          <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CopyName</maml:name>
-          <maml:description>
-            <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Destination</maml:name>
-          <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SkipHashCheck</maml:name>
-          <maml:description>
-            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-          <maml:name>Backup</maml:name>
-          <maml:description>
-            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdBackup</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
-          <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Destination</maml:name>
-          <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Address</maml:name>
-          <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>the current location</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
@@ -22885,40 +22956,6 @@
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SkipHashCheck</maml:name>
-          <maml:description>
-            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>FinishUpgrade</maml:name>
           <maml:description>
             <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
@@ -22940,131 +22977,10 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SnapshotPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. For a drill, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23072,65 +22988,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Destination</maml:name>
-          <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Address</maml:name>
-          <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaKeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -23159,28 +23016,6 @@
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
             <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowMissingEncryptionKey</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23297,7 +23132,7 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
             <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
@@ -23309,29 +23144,28 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-          <maml:name>Backup</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>FromMember</maml:name>
           <maml:description>
-            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
+            <maml:para>The surviving member whose data is restored on all members.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
-            <maml:name>EtcdBackup</maml:name>
+            <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Rollback</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
+            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
           </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
-            <maml:name>String[]</maml:name>
+            <maml:name>SwitchParameter</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SingleMember</maml:name>
@@ -23357,489 +23191,16 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaKeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SkipHashCheck</maml:name>
-          <maml:description>
-            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowMissingEncryptionKey</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FromMember</maml:name>
-          <maml:description>
-            <maml:para>The surviving member whose data is restored on all members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
-          <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Address</maml:name>
-          <maml:description>
-            <maml:para>New hosts for members, as NAME=ADDRESS. The cmdlet updates the topology and the API servers. It refuses to restore while a member still runs at its old address. On an old host that has lost its data, the cmdlet moves the manifest aside.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaKeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-          <maml:name>Backup</maml:name>
-          <maml:description>
-            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdBackup</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
-          <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Rollback</maml:name>
-          <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
+          <dev:defaultValue>the current location</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
@@ -23869,40 +23230,6 @@
           <maml:name>ConfirmMemberList</maml:name>
           <maml:description>
             <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SkipHashCheck</maml:name>
-          <maml:description>
-            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23932,143 +23259,10 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FromMember</maml:name>
-          <maml:description>
-            <maml:para>The surviving member whose data is restored on all members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterName</maml:name>
           <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
+            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. For a drill, specify the name of the original cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -24076,289 +23270,6 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Rollback</maml:name>
-          <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaKeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SnapshotPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
-          <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Rollback</maml:name>
-          <maml:description>
-            <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Destination</maml:name>
-          <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaKeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
@@ -24387,253 +23298,6 @@
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
             <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowMissingEncryptionKey</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>HealthTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait for the restored cluster to become healthy, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>2m</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-      <command:syntaxItem>
-        <maml:name>Restore-EtcdCluster</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FromMember</maml:name>
-          <maml:description>
-            <maml:para>The surviving member whose data is restored on all members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterName</maml:name>
-          <maml:description>
-            <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SingleMember</maml:name>
-          <maml:description>
-            <maml:para>Restores a cluster of one member, and removes the other members from the topology. That member is the one in -FromMember. With a snapshot, it is the only member that is not in -LostMember. Name the members whose hosts are unreachable with -LostMember.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>CaKeyPath</maml:name>
-          <maml:description>
-            <maml:para>The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>LostMember</maml:name>
-          <maml:description>
-            <maml:para>The members whose hosts are permanently lost. Without -SingleMember, they must be fewer than half of the members. For a lost peer outside the restored cluster, such as a host that -Address replaces, specify its address.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ConfirmMemberList</maml:name>
-          <maml:description>
-            <maml:para>Confirms that the cluster has no members besides those in the topology. It is required if the import could only guess the member list. Neither -SourceCluster nor -Confirm:$false replaces it.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SourceCluster</maml:name>
-          <maml:description>
-            <maml:para>The UID or ID of the cluster that the data comes from, if that is another cluster or if EtcdHa cannot identify it. The error that refuses such data shows the value. The restored cluster keeps its own UID.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowOldRevision</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FinishUpgrade</maml:name>
-          <maml:description>
-            <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24750,7 +23414,7 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
           <maml:para>The topology of the cluster, or the path of its file. You can omit the topology if you restore a backup that contains one.</maml:para>
@@ -24761,30 +23425,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SnapshotPath</maml:name>
-        <maml:description>
-          <maml:para>The path of the snapshot file on the workstation. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
-        <maml:name>Backup</maml:name>
-        <maml:description>
-          <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdBackup</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>FromMember</maml:name>
@@ -24798,14 +23438,14 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterName</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. With -Name, specify the name of the original cluster.</maml:para>
+          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
-          <maml:name>String[]</maml:name>
+          <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
@@ -24821,18 +23461,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>CopyName</maml:name>
-        <maml:description>
-          <maml:para>Creates a separate cluster with this name, for a drill. The copy consists of the members in -Address. It has its own CA, no control plane and no backup schedule. The cmdlet does not connect to the original cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SingleMember</maml:name>
@@ -24861,14 +23489,14 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Destination</maml:name>
         <maml:description>
-          <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology or specify -Name.</maml:para>
+          <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the current location; with -Name, a folder of that name</dev:defaultValue>
+        <dev:defaultValue>the current location</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaKeyPath</maml:name>
@@ -24907,6 +23535,42 @@
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FinishUpgrade</maml:name>
+        <maml:description>
+          <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AllowMissingEncryptionKey</maml:name>
+        <maml:description>
+          <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ClusterName</maml:name>
+        <maml:description>
+          <maml:para>The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names, separated by commas. For a drill, specify the name of the original cluster.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipHashCheck</maml:name>
         <maml:description>
           <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
@@ -24934,30 +23598,6 @@
         <maml:name>AllowOldRevision</maml:name>
         <maml:description>
           <maml:para>Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. That applies before etcd 3.4.27 and 3.5.10. Clients may then see the revision decrease, and keep outdated objects. If Kubernetes uses the cluster, restart all API servers, controllers and kubelets after the restore.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FinishUpgrade</maml:name>
-        <maml:description>
-          <maml:para>Allows a restore during an unfinished upgrade. All members get the topology's etcd version, so the upgrade can no longer be rolled back. To keep the old version, first run Update-EtcdCluster -Undo.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowMissingEncryptionKey</maml:name>
-        <maml:description>
-          <maml:para>Continues even if the snapshot has values that are encrypted with a key that an API server's EncryptionConfiguration lacks. Kubernetes cannot list a resource, such as Secrets, until you add the key or delete those values from etcd.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -25085,15 +23725,6 @@
           <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdBackup</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>A cluster backup on the workstation: a snapshot of the data, and the cluster's configuration files next to it.</maml:para>
-        </maml:description>
-      </command:inputType>
     </command:inputTypes>
     <command:returnValues>
       <command:returnValue>
@@ -25152,14 +23783,6 @@
         <dev:code>Restore-EtcdCluster ./etcd.yaml -FromMember infra0 -SingleMember -LostMember infra1, infra2 -ClusterName prod</dev:code>
         <dev:remarks>
           <maml:para>Restores infra0 as a cluster of one member. Add members afterwards with Add-EtcdMember.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 7: Create a copy for a drill ----------</maml:title>
-        <dev:code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Name drill -Address infra0=10.0.2.6</dev:code>
-        <dev:remarks>
-          <maml:para>Creates the cluster drill with one member, and its topology in ./drill/etcd.yaml.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -25400,10 +24023,10 @@
           </dev:type>
           <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>The snapshot file of the interrupted restore, or a copy of that file.</maml:para>
+            <maml:para>The snapshot file of the interrupted restore, a copy of that file, or a folder with a file of that name.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25580,10 +24203,10 @@
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>The snapshot file of the interrupted restore, or a copy of that file.</maml:para>
+          <maml:para>The snapshot file of the interrupted restore, a copy of that file, or a folder with a file of that name.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -25851,6 +24474,18 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The member to move or rename. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Address</maml:name>
           <maml:description>
@@ -25975,18 +24610,6 @@
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The member to move or rename. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -26035,6 +24658,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The member to move or rename. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NewName</maml:name>
@@ -26160,18 +24795,6 @@
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The member to move or rename. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -26220,6 +24843,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The member to move or rename. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Address</maml:name>
@@ -26352,18 +24987,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The member to move or rename. You must name exactly one. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -26511,6 +25134,18 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The members to start. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>all members</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
@@ -26595,18 +25230,6 @@
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The members to start. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>all members</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -26655,6 +25278,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The members to start. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>all members</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
@@ -26739,18 +25374,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The members to start. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>all members</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -26887,6 +25510,18 @@
           </dev:type>
           <dev:defaultValue>./etcd.yaml</dev:defaultValue>
         </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+          <maml:name>Member</maml:name>
+          <maml:description>
+            <maml:para>The members to stop. You must name them. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
@@ -26982,18 +25617,6 @@
           </dev:type>
           <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
         </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The members to stop. You must name them. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
@@ -27042,6 +25665,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="1" aliases="none">
+        <maml:name>Member</maml:name>
+        <maml:description>
+          <maml:para>The members to stop. You must name them. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
@@ -27138,18 +25773,6 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The members to stop. You must name them. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
@@ -27277,6 +25900,7 @@
       <maml:para>If an earlier cmdlet in the pipeline has failed for a member, that member gets an unhealthy row, and -Quiet returns $false. If you select only some members, a warning and the UncheckedMembers property name the others.</maml:para>
       <maml:para>While -Wait waits for a member that does not respond, the cmdlet watches the kubelet and etcd on its host over SSH. It stops early if etcd rejects a flag, the image cannot be pulled, a port is in use, or the kubelet of a new member is not running.</maml:para>
       <maml:para>The first time that the cmdlet finds a new cluster with a quorum, it saves clusterId and clusterUid in the topology file and in the staging folder, and shows the next steps. It changes nothing else.</maml:para>
+      <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -27979,6 +26603,7 @@
       <maml:para>The cmdlet checks the control plane hosts that are listed in the topology. Copy-EtcdClientFiles adds hosts to that list.</maml:para>
       <maml:para>To get the kubeadm configuration, the cmdlet runs kubectl on one of these hosts and reads the kubeadm-config ConfigMap. To read the configuration from a file instead, use -KubeadmConfigPath.</maml:para>
       <maml:para>To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</maml:para>
+      <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
     <command:syntax>
@@ -28408,7 +27033,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Find missing or outdated endpoints ----------</maml:title>
-        <dev:code>Test-EtcdExternalConfig ./etcd.yaml | Where-Object State -NE Ok</dev:code>
+        <dev:code>Test-EtcdExternalConfig ./etcd.yaml -ErrorAction Continue | Where-Object State -NE Ok</dev:code>
         <dev:remarks>
           <maml:para>Returns only the endpoints that have a problem.</maml:para>
           <maml:para></maml:para>
@@ -28463,7 +27088,8 @@
       <maml:para>The resource checks cover etcd's client, peer and metrics ports, free disk space, free inodes and disk write latency. They also test that root has write access. In addition, the cmdlet reports existing etcd data with its member ID and cluster ID, existing certificates, and any files in the static pod manifest folder.</maml:para>
       <maml:para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds. The cmdlet also tests whether this computer can reach each client port, directly or through an SSH tunnel.</maml:para>
       <maml:para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest folder. The cmdlet does not pull images, install software or change any configuration.</maml:para>
-      <maml:para>All hosts of one cluster are checked at the same time.</maml:para>
+      <maml:para>If any host fails, the later cmdlets of the pipeline skip its whole cluster, whatever the error preference. Warnings do not fail, and neither does a problem that the installation fixes.</maml:para>
+      <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -28638,7 +27264,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns a single Boolean instead of the individual check results. The value is $true if no check found an error.</maml:para>
+            <maml:para>Returns a single Boolean instead of the individual check results. The value is $true if every check passes.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -28792,7 +27418,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns a single Boolean instead of the individual check results. The value is $true if no check found an error.</maml:para>
+          <maml:para>Returns a single Boolean instead of the individual check results. The value is $true if every check passes.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -28980,7 +27606,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Find problems before an installation ----------</maml:title>
-        <dev:code>Test-EtcdHost ./etcd.yaml | Where-Object { $_.Severity -ge 'Warning' }</dev:code>
+        <dev:code>Test-EtcdHost ./etcd.yaml -ErrorAction Ignore | Where-Object { $_.Severity -ge 'Warning' }</dev:code>
         <dev:remarks>
           <maml:para>Returns only warnings and errors.</maml:para>
           <maml:para></maml:para>
@@ -28990,13 +27616,13 @@
         <maml:title>---------- Example 2: Continue only if all hosts pass ----------</maml:title>
         <dev:code>if (-not (Test-EtcdHost ./etcd.yaml -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
-          <maml:para>With -Quiet, the cmdlet returns $true if no check found an error. Warnings do not affect the result.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns $true if every check passes. Warnings do not affect the result.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Measure the disk latency ----------</maml:title>
-        <dev:code>Test-EtcdHost ./etcd.yaml -Detailed | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member): $($_.Value.TotalMilliseconds) ms" }</dev:code>
+        <dev:code>Test-EtcdHost ./etcd.yaml -Detailed -ErrorAction Ignore | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member): $($_.Value.TotalMilliseconds) ms" }</dev:code>
         <dev:remarks>
           <maml:para>Shows the 99th percentile latency of small synchronous writes. The latency is measured on the file system that holds each member's data directory.</maml:para>
           <maml:para></maml:para>
@@ -29038,6 +27664,7 @@
     <maml:description>
       <maml:para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct permissions. Each certificate must chain to the etcd CA certificate on the host, and must be currently valid. It must also have the correct names and key usages. Each private key must match its certificate.</maml:para>
       <maml:para>The certificates directory must contain only the expected files. In particular, it must not contain the CA's private key unless the host is meant to have that key. The cmdlet also compares the files on the hosts with their copies in the staging folder. It does not download any private key.</maml:para>
+      <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -29443,7 +28070,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Find files that have a problem ----------</maml:title>
-        <dev:code>Test-EtcdMemberFiles ./etcd.yaml -StagingPath ./etcd-staging | Where-Object { -not $_.Passed }</dev:code>
+        <dev:code>Test-EtcdMemberFiles ./etcd.yaml -ErrorAction Continue | Where-Object { -not $_.Passed }</dev:code>
         <dev:remarks>
           <maml:para>Returns only the files that failed a check.</maml:para>
           <maml:para></maml:para>
@@ -29498,6 +28125,7 @@
       <maml:para>Every cmdlet that stops or restarts a member runs this same check first. Test-EtcdQuorum only runs the check and changes nothing. Members that could not be queried do not count toward the quorum.</maml:para>
       <maml:para>Use -Action to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</maml:para>
       <maml:para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each member separately. -Action Add does not accept -Member.</maml:para>
+      <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -29927,7 +28555,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Find out which members can be stopped ----------</maml:title>
-        <dev:code>Test-EtcdQuorum ./etcd.yaml -Action Stop</dev:code>
+        <dev:code>Test-EtcdQuorum ./etcd.yaml -Action Stop -ErrorAction Ignore</dev:code>
         <dev:remarks>
           <maml:para>Returns one row for each member.</maml:para>
           <maml:para></maml:para>
@@ -29974,15 +28602,16 @@
       <maml:para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in /var/lib on the host: twice the snapshot size plus 1 GiB. The host also needs ctr, podman or docker.</maml:para>
       <maml:para>With -Usage, the cmdlet instead lists what fills the database: the keys and bytes of each Kubernetes resource type, and then of each namespace, largest first. Size is the current data, which you must delete to free its space. OldSize is the old revisions, which a compaction removes. Keys outside /registry are grouped by their first path segment. No values and no object names are shown.</maml:para>
       <maml:para>Use Format-List to see all details of a snapshot, such as its members, alarms and versions. The details include the hashes that "etcdctl snapshot status" and "etcdctl endpoint hashkv" report.</maml:para>
+      <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Test-EtcdSnapshot</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The paths of the snapshot files. Wildcards are allowed.</maml:para>
+            <maml:para>The snapshot files, or folders with backups. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -30053,7 +28682,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
           <maml:name>LiteralPath</maml:name>
           <maml:description>
-            <maml:para>The paths of the snapshot files. Wildcards are not expanded.</maml:para>
+            <maml:para>The snapshot files, or folders with backups. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -30124,7 +28753,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
           <maml:name>LiteralPath</maml:name>
           <maml:description>
-            <maml:para>The paths of the snapshot files. Wildcards are not expanded.</maml:para>
+            <maml:para>The snapshot files, or folders with backups. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -30255,7 +28884,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
           <maml:name>LiteralPath</maml:name>
           <maml:description>
-            <maml:para>The paths of the snapshot files. Wildcards are not expanded.</maml:para>
+            <maml:para>The snapshot files, or folders with backups. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -30323,10 +28952,10 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdSnapshot</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The paths of the snapshot files. Wildcards are allowed.</maml:para>
+            <maml:para>The snapshot files, or folders with backups. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -30454,10 +29083,10 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Test-EtcdSnapshot</maml:name>
-        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+        <command:parameter required="true" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The paths of the snapshot files. Wildcards are allowed.</maml:para>
+            <maml:para>The snapshot files, or folders with backups. Wildcards are allowed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -30525,10 +29154,10 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
+      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The paths of the snapshot files. Wildcards are allowed.</maml:para>
+          <maml:para>The snapshot files, or folders with backups. Wildcards are allowed.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -30540,7 +29169,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="PSPath">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>The paths of the snapshot files. Wildcards are not expanded.</maml:para>
+          <maml:para>The snapshot files, or folders with backups. Wildcards are not expanded.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -30725,7 +29354,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Verify all snapshots in a folder ----------</maml:title>
-        <dev:code>Get-ChildItem ./backups/*.db | Test-EtcdSnapshot</dev:code>
+        <dev:code>Test-EtcdSnapshot -BackupPath ./backups</dev:code>
         <dev:remarks>
           <maml:para>Returns one row for each file.</maml:para>
           <maml:para></maml:para>
@@ -30741,7 +29370,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 3: Test that etcd starts from the newest backup ----------</maml:title>
-        <dev:code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</dev:code>
+        <dev:code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot -ErrorAction Continue | Select-Object -ExpandProperty Boot</dev:code>
         <dev:remarks>
           <maml:para>The HasSameData property is true if the temporary etcd returned the same data as the snapshot file contains.</maml:para>
           <maml:para></maml:para>
@@ -31162,414 +29791,6 @@
   </command:command>
   <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
     <command:details>
-      <command:name>Clear-EtcdHost</command:name>
-      <command:verb>Uninstall</command:verb>
-      <command:noun>EtcdMember</command:noun>
-      <maml:description>
-        <maml:para>Uninstalls members from their hosts without deleting their data. etcd's member list is not changed.</maml:para>
-      </maml:description>
-    </command:details>
-    <maml:description>
-      <maml:para>The cmdlet moves the etcd manifest out of the static pod folder and waits for etcd to exit. It then renames the member's files by adding a UTC time stamp. These files are the kubelet's drop-in and configuration file, the etcd certificates, kubeadmcfg.yaml and the data directory. Finally, the cmdlet restarts the kubelet. You can also use the cmdlet on a partly installed member. If the member is already uninstalled, the cmdlet reports Unchanged.</maml:para>
-      <maml:para>If Register-EtcdBackupSchedule installed a backup timer, the cmdlet removes the timer. The backups stay on the host. The backup schedule stays in the topology, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</maml:para>
-      <maml:para>Before it stops a member, the cmdlet inspects all hosts. If the member is the leader, the cmdlet transfers the leadership to another member. The cmdlet refuses to continue if the cluster would lose its quorum, or if too few members respond to confirm the quorum. Use -AllowQuorumLoss to continue anyway.</maml:para>
-      <maml:para>An uninstalled member stays in etcd's member list, so the cluster size does not change. To remove a member from the cluster, use Remove-EtcdMember.</maml:para>
-      <maml:para>To reinstall a member, first give its data directory its original name, and then run Install-EtcdCluster. With an empty data directory, the member cannot start, and etcd logs "has already been bootstrapped".</maml:para>
-      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
-    </maml:description>
-    <command:syntax>
-      <command:syntaxItem>
-        <maml:name>Clear-EtcdHost</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-          <maml:name>Topology</maml:name>
-          <maml:description>
-            <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-          <dev:type>
-            <maml:name>EtcdTopology</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>StopTimeout</maml:name>
-          <maml:description>
-            <maml:para>How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-          <dev:type>
-            <maml:name>TimeSpan</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>90s</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>AllowQuorumLoss</maml:name>
-          <maml:description>
-            <maml:para>Continues even if the remaining members lose their quorum.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>Credential</maml:name>
-          <maml:description>
-            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-          <dev:type>
-            <maml:name>PSCredential</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>SudoPassword</maml:name>
-          <maml:description>
-            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyPassphrase</maml:name>
-          <maml:description>
-            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-          <dev:type>
-            <maml:name>SecureString</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>16</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>ClusterThrottleLimit</maml:name>
-          <maml:description>
-            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>10</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>FailureLimit</maml:name>
-          <maml:description>
-            <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-          <dev:type>
-            <maml:name>Int32</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>Member</maml:name>
-          <maml:description>
-            <maml:para>The members to remove from their hosts. You must name them. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-          <dev:type>
-            <maml:name>String[]</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-          <maml:name>StagingPath</maml:name>
-          <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>etcd-staging</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-          <maml:name>WhatIf</maml:name>
-          <maml:description>
-            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-          <maml:name>Confirm</maml:name>
-          <maml:description>
-            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-          </maml:description>
-          <dev:type>
-            <maml:name>SwitchParameter</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>False</dev:defaultValue>
-        </command:parameter>
-      </command:syntaxItem>
-    </command:syntax>
-    <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="none">
-        <maml:name>Topology</maml:name>
-        <maml:description>
-          <maml:para>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>./etcd.yaml</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>StopTimeout</maml:name>
-        <maml:description>
-          <maml:para>How long to wait until it is safe to stop etcd, and then for etcd to exit after its manifest is removed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
-        <dev:type>
-          <maml:name>TimeSpan</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>90s</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>AllowQuorumLoss</maml:name>
-        <maml:description>
-          <maml:para>Continues even if the remaining members lose their quorum.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>Credential</maml:name>
-        <maml:description>
-          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
-        <dev:type>
-          <maml:name>PSCredential</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>SudoPassword</maml:name>
-        <maml:description>
-          <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyPassphrase</maml:name>
-        <maml:description>
-          <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
-        <dev:type>
-          <maml:name>SecureString</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of hosts of each cluster to process in parallel.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>16</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>ClusterThrottleLimit</maml:name>
-        <maml:description>
-          <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline. If another parameter names one host or file for all clusters, they are processed one at a time. See about_EtcdHa_Operations.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>10</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FailureLimit</maml:name>
-        <maml:description>
-          <maml:para>The number of failed clusters after which the cmdlet skips the remaining clusters. A change that is in progress is not interrupted. The cmdlet writes a ClusterSkipped error for each skipped cluster.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
-        <dev:type>
-          <maml:name>Int32</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>1 if the cmdlet changes clusters; otherwise no limit</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>Member</maml:name>
-        <maml:description>
-          <maml:para>The members to remove from their hosts. You must name them. Wildcards are allowed. The results of an earlier command select their own members.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
-        <dev:type>
-          <maml:name>String[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>None</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>StagingPath</maml:name>
-        <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-        <dev:type>
-          <maml:name>String</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>etcd-staging</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>FailedMembers</maml:name>
-        <maml:description>
-          <maml:para>The members for which an earlier cmdlet in the pipeline failed. PowerShell takes this parameter from the piped results; do not specify it. The cmdlet names these members in a warning, and a test does not pass. With -Member, this parameter is ignored.</maml:para>
-        </maml:description>
-        <command:parameterValue required="true" variableLength="true">EtcdFailedMember[]</command:parameterValue>
-        <dev:type>
-          <maml:name>EtcdFailedMember[]</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>none</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
-        <maml:name>WhatIf</maml:name>
-        <maml:description>
-          <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
-        <maml:name>Confirm</maml:name>
-        <maml:description>
-          <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
-        </maml:description>
-        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
-        <dev:type>
-          <maml:name>SwitchParameter</maml:name>
-          <maml:uri />
-        </dev:type>
-        <dev:defaultValue>False</dev:defaultValue>
-      </command:parameter>
-    </command:parameters>
-    <command:inputTypes>
-      <command:inputType>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdTopology</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
-        </maml:description>
-      </command:inputType>
-    </command:inputTypes>
-    <command:returnValues>
-      <command:returnValue>
-        <dev:type>
-          <maml:name>EtcdHa.EtcdOperation</maml:name>
-          <maml:uri />
-        </dev:type>
-        <maml:description>
-          <maml:para>The result of a cmdlet that changes a cluster: the outcome, the phases and the cmdlet's own details. It contains no secrets. If the cmdlet fails, the result is in the exception's Operation.</maml:para>
-        </maml:description>
-      </command:returnValue>
-    </command:returnValues>
-    <command:examples>
-      <command:example>
-        <maml:title>---------- Example 1: Uninstall one member ----------</maml:title>
-        <dev:code>Clear-EtcdHost ./etcd.yaml -Member infra2</dev:code>
-        <dev:remarks>
-          <maml:para>Shows the effect on the quorum and prompts for confirmation. The output includes the new paths of the renamed files.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-      <command:example>
-        <maml:title>---------- Example 2: Preview the changes ----------</maml:title>
-        <dev:code>Clear-EtcdHost ./etcd.yaml -Member infra2 -WhatIf</dev:code>
-        <dev:remarks>
-          <maml:para>Inspects the hosts and changes nothing.</maml:para>
-          <maml:para></maml:para>
-        </dev:remarks>
-      </command:example>
-    </command:examples>
-    <command:relatedLinks>
-      <maml:navigationLink>
-        <maml:linkText>Operating etcd clusters for Kubernetes: https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Operations</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Topology</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-      <maml:navigationLink>
-        <maml:linkText>about_EtcdHa_Errors</maml:linkText>
-        <maml:uri></maml:uri>
-      </maml:navigationLink>
-    </command:relatedLinks>
-  </command:command>
-  <command:command xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10">
-    <command:details>
       <command:name>Unlock-EtcdHost</command:name>
       <command:verb>Unlock</command:verb>
       <command:noun>EtcdHost</command:noun>
@@ -31957,10 +30178,10 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Unprotect-EtcdSnapshot</maml:name>
-        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="LiteralPath, PSPath">
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath, LiteralPath, PSPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The path of the snapshot file. Wildcards are not expanded.</maml:para>
+            <maml:para>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -32018,10 +30239,10 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="LiteralPath, PSPath">
+      <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath, LiteralPath, PSPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The path of the snapshot file. Wildcards are not expanded.</maml:para>
+          <maml:para>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -33021,7 +31242,7 @@
           <dev:defaultValue>All</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>KeyAlgorithm</maml:name>
+          <maml:name>EncryptionAlgorithm</maml:name>
           <maml:description>
             <maml:para>The key algorithm of the new CA, such as ECDSA-P256. The other certificates use the algorithm in the topology.</maml:para>
           </maml:description>
@@ -33409,7 +31630,7 @@
         <dev:defaultValue>All</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>KeyAlgorithm</maml:name>
+        <maml:name>EncryptionAlgorithm</maml:name>
         <maml:description>
           <maml:para>The key algorithm of the new CA, such as ECDSA-P256. The other certificates use the algorithm in the topology.</maml:para>
         </maml:description>

@@ -75,6 +75,7 @@
   items:
   - href: Get-EtcdRecoveryOption.md
   - href: Restore-EtcdCluster.md
+  - href: New-EtcdDrillCluster.md
   - href: Confirm-EtcdClusterData.md
   - href: Compare-EtcdSnapshot.md
   - href: Restore-EtcdObject.md
@@ -95,7 +96,6 @@
 - name: Take over an existing cluster
   items:
   - href: Import-EtcdCluster.md
-  - href: Import-EtcdKubeadmConfig.md
   - href: Move-EtcdCluster.md
 - name: Resume an interrupted run
   items:

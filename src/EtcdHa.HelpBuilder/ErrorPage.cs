@@ -56,14 +56,19 @@ internal static partial class ErrorPage
                 }
 
                 page.Append("\n### ").Append(id).Append("\n\n").Append(Prose(texts[id])).Append("\n\n");
-                page.Append(Prose(texts[id + ActionSuffix])).Append('\n');
+                page.Append(Action(texts[id + ActionSuffix])).Append('\n');
             }
         }
 
         return new DocPage("docs/errors.md", page.ToString());
     }
 
-    private static string Prose(string format) => DocPage.Escape(Placeholder().Replace(format, "…").Replace("{{", "{").Replace("}}", "}"));
+    private static string Action(string format) => string.Join('\n', format.Split('\n').Select(
+        line => line.Split(' ', 2) is ["PS>" or "$", var command] ? $"`{WithEllipses(command)}`" : Prose(line)));
+
+    private static string Prose(string format) => DocPage.Escape(WithEllipses(format));
+
+    private static string WithEllipses(string format) => Placeholder().Replace(format, "…").Replace("{{", "{").Replace("}}", "}");
 
     [GeneratedRegex(@"\{[0-9]+(:[^}]*)?\}")]
     private static partial Regex Placeholder();

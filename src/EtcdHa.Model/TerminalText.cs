@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.RegularExpressions;
 
 namespace EtcdHa;
@@ -7,16 +6,13 @@ namespace EtcdHa;
 /// <summary>Prepares text for the operator's terminal. Text from a host is shown with <c>Line</c> or <c>SetOff</c>.</summary>
 internal static partial class TerminalText
 {
-    /// <summary>Continues a command on the next line, so that the operator can copy and run a wrapped command.</summary>
-    public const string Backtick = " `";
-
     /// <summary>The longest name, URL or other single value from a host, in characters.</summary>
     public const int MaxValue = 300;
 
-    /// <summary>The longest part of a message, in characters. It can have several values, or a command.</summary>
+    /// <summary>The longest part of a message, in characters. It can have several values.</summary>
     public const int MaxSentence = 2000;
 
-    private const int MinWindowWidth = 60;
+    private const int MinWindowWidth = 40;
 
     // Longer lines are hard to read.
     private const int MaxWidth = 99;
@@ -24,7 +20,7 @@ internal static partial class TerminalText
     /// <summary>
     /// The longest line that the terminal does not wrap; null if the output is redirected or the window is too narrow to adapt to.
     /// </summary>
-    private static int? ConsoleWidth => Console.IsOutputRedirected || Console.IsErrorRedirected ? null : LineWidth(Console.WindowWidth);
+    public static int? ConsoleWidth => Console.IsOutputRedirected || Console.IsErrorRedirected ? null : LineWidth(Console.WindowWidth);
 
     /// <summary>The longest line that fits a window; null if the window is too narrow to adapt to.</summary>
     public static int? LineWidth(int columns) => columns >= MinWindowWidth ? columns - 1 : null;
@@ -62,89 +58,40 @@ internal static partial class TerminalText
     /// <summary>Returns a text without control characters as a PowerShell string literal.</summary>
     public static string SingleQuoted(string text) => $"'{SingleQuote().Replace(text, "$0$0")}'";
 
-    /// <summary>Wraps a line of a message for the terminal.</summary>
-    public static IEnumerable<string> Wrap(string line) => WrapAt(line, TextWidth(ConsoleWidth));
+    /// <summary>Returns a path as <c>./name</c> if it is inside a folder other than the root.</summary>
+    public static string RelativePath(string path, string folder)
+        => folder.Length > 1 && path.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal)
+            ? "." + path[folder.Length..]
+            : path;
 
-    /// <summary>Breaks a line at spaces, and keeps its indentation. An indented cmdlet is continued with backticks.</summary>
-    public static IEnumerable<string> WrapAt(string line, int width)
+    /// <summary>Breaks a line of prose at spaces, and keeps its indentation. The terminal would break it inside words and paths.</summary>
+    /// <param name="text">The line.</param>
+    /// <param name="width">The longest line, in characters.</param>
+    /// <param name="firstColumn">The length of a label that is printed before the text.</param>
+    public static IEnumerable<string> Wrap(string text, int width, int firstColumn = 0)
     {
-        if (ShellCommand().IsMatch(line))
-        {
-            return [Sanitize(line)];
-        }
-
-        string prefix = ListPrefix().Match(line).Value;
-        return Wrap(prefix, line[prefix.Length..], IndentedCommand().IsMatch(line) ? Backtick : "", width);
-    }
-
-    /// <summary>Breaks a text at spaces, and indents the continuation lines by the length of the prefix.</summary>
-    public static IEnumerable<string> Wrap(string prefix, string text, string lineEnd, int maxWidth)
-    {
-        int width = maxWidth - lineEnd.Length;
+        string prefix = ListPrefix().Match(text).Value;
         string line = prefix;
-        foreach (string word in Word().Matches(Sanitize(text)).Select(match => match.Value))
+        foreach (string word in Word().Matches(Sanitize(text[prefix.Length..])).Select(match => match.Value))
         {
-            if (line.Length + word.Length <= width)
+            if (firstColumn + line.Length + word.Length <= width)
             {
                 line += word;
                 continue;
             }
 
-            if (line.Length > 0)
+            if (firstColumn + line.Trim().Length > 0)
             {
-                yield return line + lineEnd;
+                yield return line;
             }
 
             // Indent a long path less, because PowerShell would break a line that is too long inside the path.
+            firstColumn = 0;
             line = word.TrimStart();
             line = line.PadLeft(Math.Min(prefix.Length + line.Length, width));
         }
 
         yield return line;
-    }
-
-    /// <summary>
-    /// Wraps a message for the terminal, which would break long lines inside words and paths. Logs and hosts without a terminal get the
-    /// text as it is.
-    /// </summary>
-    /// <param name="text">The message.</param>
-    /// <param name="firstColumn">The length of the label that PowerShell prints before the message.</param>
-    public static string ForConsole(string text, int firstColumn = 0) => WrapProse(text, ConsoleWidth, firstColumn);
-
-    /// <summary>Breaks the lines of a text at spaces, unless the width is null. A command stays on one line, for pasting.</summary>
-    public static string WrapProse(string text, int? width, int firstColumn)
-    {
-        if (width is null)
-        {
-            return text;
-        }
-
-        var wrapped = new StringBuilder();
-        int column = firstColumn;
-        foreach (string line in text.Split('\n'))
-        {
-            int indent = ListPrefix().Match(line).Length;
-            int command = Command().Match(line) is { Success: true } match ? match.Index : line.Length;
-            foreach (string word in Word().Matches(line[..command]).Select(found => found.Value).Append(line[command..]))
-            {
-                bool fits = column == 0 || word.Length == 0 || column + word.Length <= width;
-                string placed = word;
-                if (!fits)
-                {
-                    wrapped.Append('\n');
-                    column = 0;
-                    placed = new string(' ', indent) + word.TrimStart();
-                }
-
-                wrapped.Append(placed);
-                column += placed.Length;
-            }
-
-            wrapped.Append('\n');
-            column = 0;
-        }
-
-        return wrapped.ToString(0, wrapped.Length - 1);
     }
 
     // EtcdHa's scripts use 0x1E and 0x1F as field separators. U+FEFF is the byte order mark.
@@ -162,16 +109,6 @@ internal static partial class TerminalText
 
     [GeneratedRegex(@"^ *(([!-]|\d+\.) +)?")]
     private static partial Regex ListPrefix();
-
-    [GeneratedRegex(@"^ +(\$\w+ |[A-Z][a-z]+-Etcd)")]
-    private static partial Regex IndentedCommand();
-
-    [GeneratedRegex("^ +sudo ")]
-    private static partial Regex ShellCommand();
-
-    // The start of a command with arguments, and the spaces before it.
-    [GeneratedRegex(@"^ +sudo | *(\$\w+ [=|]|\b[A-Z][a-z]+-[A-Z]\w+ (['""]|-LiteralPath ))")]
-    private static partial Regex Command();
 
     // A word with its leading spaces. A quoted path or a <placeholder> is one word, even if it contains spaces.
     [GeneratedRegex(" *(('[^']*')+[^ ]*|\"(`.|[^\"`])*\"[^ ]*|<[^<>]*>[^ ]*|[^ ]+)")]

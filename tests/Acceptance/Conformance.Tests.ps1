@@ -45,18 +45,21 @@ Describe 'The tests that ship with the module' {
     BeforeEach { Assert-InsideLab }
 
     # A nested Pester run needs its own process. The package and the checkout have these tests in different folders.
-    It 'pass on a healthy cluster that matches its topology' {
+    It 'pass on a healthy cluster that matches its topology, with AllowRestart <Allowed>' -ForEach @(
+        @{ Allowed = 0; Passed = 10 }
+        @{ Allowed = 1; Passed = 11 }
+    ) {
         $script = Join-Path $TestDrive 'cluster.ps1'
         Set-Content $script @'
-param($pester, $tests, $staging)
+param($pester, $tests, $staging, [int] $allowed)
 Import-Module $pester
-$run = Invoke-Pester -Container (New-PesterContainer -Path $tests -Data @{ Topology = "$staging/topology.yaml"; StagingPath = $staging }) -PassThru -Output None
+$run = Invoke-Pester -Container (New-PesterContainer -Path $tests -Data @{ Topology = "$staging/topology.yaml"; StagingPath = $staging; AllowRestart = [bool] $allowed }) -PassThru -Output None
 $run.Failed | ForEach-Object { "$($_.ExpandedPath): $($_.ErrorRecord)" }
 "$($run.PassedCount) passed, $($run.FailedCount + $run.FailedContainersCount) failed"
 '@
         $tests = "$((Get-Module EtcdHa).ModuleBase)/Tests", "$PSScriptRoot/../../src/ClusterTests" | Where-Object { Test-Path $_ } | Select-Object -First 1
         $program, $first = Get-PowerShellCommand
-        $said = & $program @first -NoProfile -File $script (Get-Module Pester).Path $tests $staging
-        $said | Should -Be '11 passed, 0 failed'
+        $said = & $program @first -NoProfile -File $script (Get-Module Pester).Path $tests $staging $Allowed
+        $said | Should -Be "$Passed passed, 0 failed"
     }
 }

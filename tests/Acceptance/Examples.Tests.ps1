@@ -7,16 +7,16 @@ BeforeDiscovery {
     $missing = [ordered] @{
         '(Test|Update)-EtcdExternalConfig|(?<!=)10\.0\.0\.10|-Phase TrustBoth' = 'a control plane'
         'registry\.example|crio\.sock'                                        = 'a registry or CRI-O'
-        '-ExcludeCaKey|-KubeletSettings|old\.yaml|clusters/'                   = 'another cluster'
+        '-ExcludeCaKey|-KubeletSettings|old\.yaml|clusters/'                  = 'another cluster'
         ':2222|lab_ssh_config|/etcd -Host|EtcdCluster ubuntu'                 = 'another sshd, SSH configuration or key'
         'Get-Credential|Restart-Computer|signed|openssl|safe\.(crt|key)'      = 'a person, or a certificate from outside the module'
         '-Generator Kubeadm|EtcdImage.* -From|Flags115'                       = 'kubeadm or an old kubelet'
         'Move-EtcdCluster'                                                    = 'a stacked cluster'
-        'Compare-EtcdSnapshot'                                                = 'a snapshot with Kubernetes objects'
+        'Compare-EtcdSnapshot|Restore-EtcdObject'                             = 'a snapshot with Kubernetes objects'
         'Confirm-EtcdClusterData'                                             = 'a cluster that has lost data'
         'Copy-EtcdBackup|-CopyCredentialsFile'                                = 'scheduled backups or S3 storage'
         'EtcdVersion 3\.6\.11 -HoldLast|-Downgrade|Update-EtcdCluster.* -Undo'= 'an upgrade to etcd 3.6'
-        'EtcdMember.* -Address 10\.0\.1\.|Restore-Etcd.*=10\.0\.[12]\.'       = 'hosts in another network'
+        'EtcdMember.* -Address 10\.0\.1\.|(Restore|Drill).*=10\.0\.[12]\.'    = 'hosts in another network'
         'Remove-EtcdMember.* -MemberId'                                       = 'a member with that ID'
         'Get-EtcdLog.* -Wait'                                                 = 'a person who presses Ctrl+C'
     }
@@ -31,7 +31,7 @@ BeforeDiscovery {
         'Remove-EtcdMember'                              = { 'infra3=10.0.0.9', 'infra4=10.0.0.10' | ForEach-Object { Add-EtcdMember ./etcd.yaml $_ } }
         'Authority.* -Undo'                              = { Update-EtcdCertificateAuthority ./etcd.yaml -Phase TrustBoth }
         '(Add|Set|Stop)-EtcdMember|Remove-EtcdStaging'   = { }
-        'Uninstall-Etcd(?!.*-WhatIf)'                    = { }
+        '(Uninstall-Etcd|Clear-EtcdHost)(?!.*-WhatIf)'   = { }
     }
 
     function Find-Entry([Collections.IDictionary] $Table, [string] $Code) {

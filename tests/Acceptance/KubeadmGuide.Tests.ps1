@@ -163,7 +163,7 @@ Describe 'The kubeadm guide' {
     Context 'with a wrong file mode on a host' {
         It 'Test-EtcdMemberFiles names the file and the cause, and Copy-EtcdMemberFiles fixes it' {
             Invoke-Lab ssh $second 'sudo chmod 0644 /etc/kubernetes/pki/etcd/peer.key'
-            $wrong = $topology | Test-EtcdMemberFiles -StagingPath $staging | Where-Object { -not $_.Passed }
+            $wrong = $topology | Test-EtcdMemberFiles -StagingPath $staging -ErrorAction Ignore | Where-Object { -not $_.Passed }
             $wrong.Path | Should -Be '/etc/kubernetes/pki/etcd/peer.key'
             $wrong.Member.Name | Should -Be $second
             $wrong.Findings | Should -Match '0600'
@@ -188,7 +188,7 @@ Describe 'The kubeadm guide' {
     Context 'with one host powered off' {
         It 'reports two healthy members, and the error of the third' {
             Invoke-Lab off $third
-            $rows = $topology | Test-EtcdClusterHealth -StagingPath $staging
+            $rows = $topology | Test-EtcdClusterHealth -StagingPath $staging -ErrorAction Ignore
             ($rows | Where-Object Healthy).Member.Name | Should -Be $first, $second
             $down = $rows | Where-Object { -not $_.Healthy }
             $down.Member.Name | Should -Be $third

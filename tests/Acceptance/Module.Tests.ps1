@@ -147,14 +147,15 @@ Describe 'Without reachable hosts' {
         $warnings | Should -HaveCount 1
     }
 
-    It 'Test-EtcdHost reports an unreachable host as a row instead of an error, and -Quiet returns false' {
+    It 'Test-EtcdHost reports an unreachable host as a failed row and one error, and -Quiet returns false' {
         $unreachable = New-EtcdMember infra0 10.0.0.6 -SshTarget (New-EtcdSshTarget 127.0.0.1 -Port 1 -UserName ubuntu) |
             New-EtcdTopology -WarningAction SilentlyContinue
-        $rows = $unreachable | Test-EtcdHost -ErrorAction Stop
+        $rows = $unreachable | Test-EtcdHost -ErrorAction SilentlyContinue -ErrorVariable failed
+        $failed.FullyQualifiedErrorId | Should -BeLike 'TestFailed,*'
         $rows | Should -HaveCount 1
         $rows.Severity | Should -Be 'Error'
         $rows.Remedy | Should -Not -BeNullOrEmpty
-        $rows | Out-String -Width 80 | Should -Match 'ERROR'
+        $rows | Out-String -Width 80 | Should -Match 'Error'
         $unreachable | Test-EtcdHost -Quiet | Should -BeFalse
     }
 

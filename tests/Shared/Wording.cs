@@ -28,8 +28,8 @@ internal static partial class Wording
     private static readonly ConditionalWeakTable<IXunitTest, StrongBox<int>> Calls = [];
 
     /// <summary>Asserts that a message contains each of the values: names, paths, numbers, flags or cmdlet names.</summary>
-    public static void Mentions(string? text, params string[] values)
-        => Assert.All(values, value => Assert.Contains(value, text, StringComparison.Ordinal));
+    public static void Mentions(object? text, params string[] values)
+        => Assert.All(values, value => Assert.Contains(value, text?.ToString(), StringComparison.Ordinal));
 
     /// <summary>Compares a list of texts with one approved entry. The order and the number of texts count.</summary>
     public static void Approve(IEnumerable<string?> texts, params string[] varying)

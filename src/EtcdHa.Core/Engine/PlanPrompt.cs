@@ -15,8 +15,10 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
     private const int MinPhaseLines = 5;
     private const string Indent = "      ";
 
+    private static int Width => TerminalText.TextWidth(TerminalText.ConsoleWidth);
+
     /// <param name="warnings">The warnings that the procedure has reported. They are directly above the prompt.</param>
-    public static PlanPrompt Of(ProcedurePlan plan, ClusterContext context, IReadOnlyList<string> warnings)
+    public static PlanPrompt Of(ProcedurePlan plan, ClusterContext context, IReadOnlyList<Message> warnings)
     {
         string members = string.Join(", ", context.Topology.Members.Select(m => WithHost(m, context)));
         string[] header = [plan.Summary + ".", "Cluster members: " + members];
@@ -101,7 +103,7 @@ internal sealed partial record PlanPrompt(string Full, string Brief, bool IsRout
     }
 
     private static string[] Wrap(IEnumerable<string> texts)
-        => [.. texts.SelectMany(text => text.Split('\n')).SelectMany(line => TerminalText.Wrap(line))];
+        => [.. texts.SelectMany(text => text.Split('\n')).SelectMany(line => TerminalText.Wrap(line, Width))];
 
     private static string Numbered(int index, string text) => string.Create(CultureInfo.InvariantCulture, $"{index + 1,2}. {text}");
 

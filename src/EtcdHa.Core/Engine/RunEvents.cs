@@ -10,13 +10,13 @@ internal record RunEvents
 {
     public static RunEvents Silent { get; } = new();
     public Action<string> Verbose { get; init; } = _ => { };
-    public Action<string> Warning { get; init; } = _ => { };
+    public Action<Message> Warning { get; init; } = _ => { };
 
     /// <summary>Receives the command that a warning leads to. The cmdlet shows it at its end, unless it would then be refused.</summary>
     public Action<FollowUp> Recommend { get; init; } = _ => { };
 
     /// <summary>Receives a message that the operator should read, but that is not a warning.</summary>
-    public Action<string> Notice { get; init; } = _ => { };
+    public Action<Message> Notice { get; init; } = _ => { };
 
     /// <summary>A null member means that the text applies to all members.</summary>
     public Action<EtcdMember?, string> Progress { get; init; } = (_, _) => { };
@@ -38,7 +38,7 @@ internal record RunEvents
 
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };
 
-    public void Warn(string text, FollowUp followUp)
+    public void Warn(Message text, FollowUp followUp)
     {
         Warning(text);
         Recommend(followUp);

@@ -16,7 +16,7 @@ internal sealed class Runner
 
     private readonly ConcurrentQueue<Failure> _failures = [];
     private readonly ConcurrentQueue<object> _details = [];
-    private readonly ConcurrentDictionary<string, bool> _warnings = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Message, bool> _warnings = [];
     private readonly ClusterContext _context;
 
     private EtcdPhase[] _phases = [];

@@ -45,7 +45,7 @@ internal sealed record EtcdStart(string Activity)
     public EtcdStart WithoutImage(EtcdTopology topology, EtcdMember member)
     {
         string image = EtcdImage.For(topology);
-        string pull = CommandText.For(topology, "Install-EtcdImage");
+        CommandLine pull = CommandText.For(topology, "Install-EtcdImage");
         return PullError is null
             ? new($"The kubelet is pulling {image}") { Cause = new(EtcdError.ImageNotOnHost, member, image, pull) }
             : Failed(new(EtcdError.ImageNotPulled, member, image, PullError, pull));
@@ -106,7 +106,7 @@ internal sealed record EtcdStart(string Activity)
         }
 
         string errors = EtcdLog.LastErrors(lines, isRunning: false);
-        string readLog = CommandText.Log(topology, member.Name);
+        CommandLine readLog = CommandText.Log(topology, member.Name);
         bool IsInUse(int port) => answer.Values("listening").Contains(port.ToString("X4", CultureInfo.InvariantCulture));
         return EtcdLog.BusyPort(errors) is { } busy && IsInUse(busy)
             ? Failed(new(EtcdError.PortTaken, member, busy))

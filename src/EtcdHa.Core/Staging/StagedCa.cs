@@ -60,7 +60,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         if (topology.ClusterId is not null && !_files.Exists(_certificatePath) && !_files.Exists(_keyPath))
         {
             string includeKey = topology.Members.Any(topology.HoldsCaKey) ? "-IncludeCaKey" : "";
-            string import = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster", includeKey);
+            CommandLine import = CommandText.WithStaging(topology, folder.Path, "Import-EtcdCluster", includeKey);
             throw new EtcdCertificateException(EtcdError.CaOfExistingCluster, topology, folder.Path, import);
         }
     }
@@ -71,10 +71,10 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     public EtcdCertificateException KeyMissing(EtcdTopology topology, object owner, IEnumerable<string> names, string? keyPath = null)
     {
         // A refresh of the operator's topology would overwrite the edits that the certificates are needed for.
-        string download = _files.Exists(folder.TopologyPath)
+        CommandLine download = _files.Exists(folder.TopologyPath)
             ? CommandText.RefreshPipeline(folder.TopologyPath, folder.Path)
             : CommandText.Refresh(topology, folder.Path);
-        string hint = keyPath is null ? $" If a host has the key, download it with: {download} -IncludeCaKey" : "";
+        Message hint = keyPath is null ? " If a host has the key, download it with:" + download.Append("-IncludeCaKey") : "";
         return new(EtcdError.CaKeyMissing, keyPath ?? _keyPath, owner, string.Join(", ", names), hint);
     }
 
@@ -273,7 +273,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             _ => ("a key in DER", $"openssl pkey -inform DER -in {input} -out {output}"),
         };
         CryptographicOperations.ZeroMemory(bytes);
-        throw new EtcdCertificateException(EtcdError.CertificateFileBinary, path, form, command);
+        throw new EtcdCertificateException(
+            EtcdError.CertificateFileBinary, path, form, new CommandLine(command).WithPaths(path, path + ".pem"));
     }
 
     private static X509ContentType TypeOf(byte[] bytes)

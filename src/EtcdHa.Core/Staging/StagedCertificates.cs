@@ -272,7 +272,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     {
         if (Findings(ca, leaves) is { Length: > 0 } wrong)
         {
-            var list = new TextBlock(string.Concat(wrong.Select(w => "\n  " + w)));
+            Message list = string.Concat(wrong.Select(w => "\n  " + w));
             throw new EtcdCertificateException(EtcdError.CertificateSetInvalid, member, folder.CertificatesFolder(member), list);
         }
     }

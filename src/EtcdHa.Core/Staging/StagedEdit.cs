@@ -48,11 +48,11 @@ internal sealed record StagedEdit(GeneratedFile Kind, EtcdMember? Member, string
         // The same edit in the files of all members is shown once.
         IEnumerable<string> diffs = edits.GroupBy(edit => (edit.Kind, Lines: string.Join('\n', TextDiff.ChangedLines(edit.Diff))))
             .Select(same => $"{string.Join('\n', same.Select(edit => edit.Path))}\n{same.First().Diff}");
-        string import = CommandText.For(topology, "New-EtcdKubeadmConfig", $"-StagingPath {CommandText.Quote(stagingPath)} -ImportEdits");
+        CommandLine import = CommandText.WithStaging(topology, stagingPath, "New-EtcdKubeadmConfig", "-ImportEdits");
 
         // A topology in a variable would generate the files without the edits again.
         throw new EtcdStagingException(
-            EtcdError.StagedFileEdited, new TextBlock(string.Join('\n', diffs)), $"$topology = ({import})[0].Topology")
+            EtcdError.StagedFileEdited, (Message)string.Join('\n', diffs), import with { Text = $"$topology = ({import})[0].Topology" })
         {
             Subject = first.Path,
         };

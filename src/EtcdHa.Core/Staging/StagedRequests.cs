@@ -32,7 +32,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         string[] wrong = [.. leaves.SelectMany(l => l.Findings)];
         if (replacement == CertificateReplacement.None && wrong.Length > 0)
         {
-            var list = new TextBlock(string.Concat(wrong.Select(w => "\n  " + w)));
+            Message list = string.Concat(wrong.Select(w => "\n  " + w));
             throw new EtcdCertificateException(EtcdError.CertificateRequestsInvalid, member, folder.CertificatesFolder(member), list);
         }
 

@@ -29,7 +29,7 @@ internal static class TopologyStore
     /// <returns>The changed topology.</returns>
     /// <exception cref="EtcdStagingException">The staging folder cannot be written.</exception>
     public static EtcdTopology Update(
-        EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
+        EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<Message> warn)
     {
         if (FindStaged(stagingPath) is { } staged)
         {
@@ -41,7 +41,7 @@ internal static class TopologyStore
     }
 
     /// <summary>The part of <see cref="Update"/> for a command that writes the staged copy itself.</summary>
-    public static void UpdateFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
+    public static void UpdateFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<Message> warn)
     {
         if (topology.Path is not { } path || path == new StagingFolder(stagingPath).TopologyPath)
         {
@@ -55,12 +55,12 @@ internal static class TopologyStore
         catch (EtcdHaException e)
         {
             warn($"The topology file was not updated. {e.Message} "
-                + $"Fix this error, then update the file by running: {CommandText.Refresh(topology, stagingPath)}");
+                + "Fix this error, then update the file by running:" + CommandText.Refresh(topology, stagingPath));
         }
     }
 
     /// <summary>Saves the ID and the UID of a cluster in both copies of the topology. Existing values are kept.</summary>
-    public static EtcdTopology RecordIdentity(EtcdTopology topology, string stagingPath, string clusterId, string uid, Action<string> warn)
+    public static EtcdTopology RecordIdentity(EtcdTopology topology, string stagingPath, string clusterId, string uid, Action<Message> warn)
         => Update(
             topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId, ClusterUid = copy.ClusterUid ?? uid },
             warn);
@@ -70,7 +70,7 @@ internal static class TopologyStore
     /// </summary>
     /// <param name="uid">Null if the caller cannot record a UID on the hosts. The UID is then the one that an import would derive.</param>
     public static EtcdTopology RecordFirstBuild(
-        EtcdTopology topology, string stagingPath, IEnumerable<EtcdEndpointHealth> health, Action<string> warn, string? uid = null)
+        EtcdTopology topology, string stagingPath, IEnumerable<EtcdEndpointHealth> health, Action<Message> warn, string? uid = null)
     {
         if (topology.ClusterId is not null || !EtcdIds.AreKnown(topology))
         {
@@ -143,7 +143,7 @@ internal static class TopologyStore
             topology = topology with { ClusterUid = staged.ClusterUid };
         }
 
-        string refresh = CommandText.Refresh(topology, stagingPath);
+        CommandLine refresh = CommandText.Refresh(topology, stagingPath);
         if (IsTokenPending(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsTokenPending(topology)))
         {
             if (staged.ClusterId is null || staged.ClusterId == topology.ClusterId)

@@ -34,7 +34,9 @@ public sealed record EtcdQuorumDecision : ICompactJson, IEtcdTestResult
     public required string Text { get; init; }
 
     /// <summary>What the operator should do; empty if the action is allowed.</summary>
-    public string Remedy { get; init; } = "";
+    public string Remedy { get => Advice.ToString(); init => Advice = value; }
+
+    internal Message Advice { get; init; } = Message.Empty;
 
     /// <summary>
     /// Whether the cluster keeps its quorum if the action is carried out. Also true if there is no quorum to lose, because the cluster is

@@ -21,7 +21,9 @@ public sealed record EtcdHostCheck : EtcdMemberResult, IEtcdTestResult
     public required string Finding { get; init; }
 
     /// <summary>The recommended action; empty if no action is needed.</summary>
-    public string Remedy { get; init; } = "";
+    public string Remedy { get => Advice.ToString(); init => Advice = value; }
+
+    internal Message Advice { get; init; } = Message.Empty;
 
     /// <summary>
     /// The value that the preflight check measured or found, for use in scripts; null if there is none. The type depends on the check. The

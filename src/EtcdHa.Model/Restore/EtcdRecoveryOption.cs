@@ -7,7 +7,7 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public int? Number { get; init; }
 
     /// <summary>The instructions for the recovery; empty if the member data or snapshot is unusable.</summary>
-    public string Description { get; init; } = "";
+    public string Description { get => Instructions.ToString(); init => Instructions = value; }
 
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
@@ -43,7 +43,11 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public long? Size { get; init; }
 
     /// <summary>The command that recovers the cluster with this option; empty if the option has no command.</summary>
-    public string Command { get; init; } = "";
+    public string Command { get => CommandLine?.Text ?? ""; init => CommandLine = string.IsNullOrEmpty(value) ? null : new(value); }
+
+    internal Message Instructions { get; init; } = Message.Empty;
+
+    internal CommandLine? CommandLine { get; init; }
 
     /// <summary>Returns the method and the source.</summary>
     public override string ToString() => $"{Method}: {Source}";

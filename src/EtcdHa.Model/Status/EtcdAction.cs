@@ -12,7 +12,7 @@ public sealed record EtcdAction : ICompactJson
     public EtcdActionCondition Condition { get; init; }
 
     /// <summary>What the action does, including its conditions, in one or more sentences.</summary>
-    public required string Description { get; init; }
+    public string Description { get => Instructions.ToString(); init => Instructions = value; }
 
     /// <summary>The names of the members that the action concerns; empty if it concerns the whole cluster.</summary>
     public IReadOnlyList<string> Members { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
@@ -20,7 +20,7 @@ public sealed record EtcdAction : ICompactJson
     /// <summary>
     /// The command line to paste into PowerShell; empty for a manual task. Replace a placeholder such as <c>&lt;new host&gt;</c> first.
     /// </summary>
-    public string Command { get; init; } = "";
+    public string Command { get => CommandLine?.Text ?? ""; init => CommandLine = string.IsNullOrEmpty(value) ? null : new(value); }
 
     /// <summary>The name of the first cmdlet in <see cref="Command"/>; empty for a manual task.</summary>
     public string Cmdlet { get; init; } = "";
@@ -33,6 +33,10 @@ public sealed record EtcdAction : ICompactJson
 
     /// <summary>What is lost by this action; empty if nothing is lost.</summary>
     public string DataLoss { get; init; } = "";
+
+    internal Message Instructions { get; init; } = Message.Empty;
+
+    internal CommandLine? CommandLine { get; init; }
 
     /// <summary>Returns the description, followed by the command.</summary>
     public override string ToString() => $"{Description} {Command}".TrimEnd();

@@ -65,7 +65,9 @@ public sealed record EtcdMemberStatus : ICompactJson
     /// <summary>
     /// What to do next, with one action per line; empty if the member has no problem. Only Get-EtcdMember fills this property.
     /// </summary>
-    public string Remedy { get; init; } = "";
+    public string Remedy { get => Advice.ToString(); init => Advice = value; }
+
+    internal Message Advice { get; init; } = Message.Empty;
 
     /// <summary>Returns the member name and the state.</summary>
     public override string ToString() => $"{Name}: {State}";

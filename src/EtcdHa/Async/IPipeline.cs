@@ -25,7 +25,7 @@ internal interface IPipeline
 
     void WriteError(ErrorRecord error);
 
-    void WriteWarning(string text);
+    void WriteWarning(Message text);
 
     /// <summary>The text must not contain a secret.</summary>
     void WriteVerbose(string text);
@@ -36,13 +36,8 @@ internal interface IPipeline
     void WriteInformation(InformationRecord record);
 
     /// <summary>Shows a message, as Write-Host does.</summary>
-    void WriteHost(string text, string source)
-    {
-        var message = new HostInformationMessage { Message = TerminalText.ForConsole(TerminalText.Sanitize(text)) };
-        WriteInformation(new(message, source) { Tags = { "PSHOST" } });
-    }
+    void WriteHost(Message text, string source);
 
-    /// <summary>Progress bars that are still open when the cmdlet ends are closed automatically.</summary>
     void WriteProgress(ProgressRecord record);
 
     /// <param name="action">Must not include file content.</param>

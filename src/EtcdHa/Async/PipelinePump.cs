@@ -83,10 +83,16 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryHold, 
 
     public void WriteFile(string path) => Post(() => FilePaths.Write(cmdlet, path));
 
-    public void WriteError(ErrorRecord error) => Post(() => cmdlet.WriteError(error));
+    public void WriteError(ErrorRecord error) => Post(() => cmdlet.Report(error));
 
-    public void WriteWarning(string text) => Post(() => cmdlet.Warn(
-        string.Join('\n', TerminalText.Sanitize(text).Split('\n').Select(line => TerminalText.Cut(line, 2 * TerminalText.MaxSentence)))));
+    public void WriteWarning(Message text)
+        => Post(() => cmdlet.Warn(text.WithProse((line, _) => TerminalText.Cut(line, 2 * TerminalText.MaxSentence))));
+
+    public void WriteHost(Message text, string source) => Post(() =>
+    {
+        var message = new HostInformationMessage { Message = MessageRenderer.ForConsole(text, cmdlet.CurrentFolder()) };
+        cmdlet.WriteInformation(new(message, source) { Tags = { "PSHOST" } });
+    });
 
     public void WriteVerbose(string text) => Post(() => cmdlet.WriteVerbose(TerminalText.Line(text, TerminalText.MaxSentence)));
 

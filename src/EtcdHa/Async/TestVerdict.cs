@@ -63,21 +63,21 @@ internal sealed class TestVerdict(bool isQuiet)
     // In a pipeline, the operator does not see the results, so the error repeats the findings and their remedies.
     private static EtcdClusterException Error(IEtcdTestResult[] failed)
     {
-        (string Finding, string Remedy)[] listed = [.. failed.Take(MaxListed).Select(Describe)];
-        string findings = string.Concat(listed.Select(one => $"\n  {TerminalText.Line(one.Finding, TerminalText.MaxSentence)}"))
+        (string Finding, Message Remedy)[] listed = [.. failed.Take(MaxListed).Select(Describe)];
+        Message findings = string.Concat(listed.Select(one => $"\n  {TerminalText.Line(one.Finding, TerminalText.MaxSentence)}"))
             + (failed.Length > MaxListed ? $"\n  and {failed.Length - MaxListed} more" : "");
-        string remedies = string.Concat(listed.Select(one => one.Remedy).Except([""]).Select(remedy => $"\n{remedy}"));
-        return new(EtcdError.TestFailed, Plural.Of(failed.Length, "check"), new TextBlock(findings), new TextBlock(remedies))
+        Message remedies = Message.Join(listed.Select(one => one.Remedy).Prepend(Message.Empty).Distinct());
+        return new(EtcdError.TestFailed, Plural.Of(failed.Length, "check"), findings, remedies)
         {
             Subject = failed,
         };
     }
 
-    private static (string Finding, string Remedy) Describe(IEtcdTestResult result) => result switch
+    private static (string Finding, Message Remedy) Describe(IEtcdTestResult result) => result switch
     {
-        EtcdHostCheck check => ($"{check.Member}: {check.Finding}", check.Remedy),
+        EtcdHostCheck check => ($"{check.Member}: {check.Finding}", check.Advice),
         EtcdEndpointHealth health => ($"{health.Member}: {health.Error}", "Get-EtcdCluster shows the cause and the next steps."),
-        EtcdQuorumDecision decision => (decision.Text, decision.Remedy),
+        EtcdQuorumDecision decision => (decision.Text, decision.Advice),
         EtcdSnapshot { Findings.Count: > 0 } file => ($"{file.Path}: {string.Join("; ", file.Findings)}", ""),
         EtcdSnapshot { HashCheck: EtcdSnapshotHashCheck.Mismatch } file => ($"{file.Path}: the data differs from the cluster's", ""),
         EtcdSnapshot file => ($"{file.Path}: the boot test has failed", ""),

@@ -12,10 +12,16 @@ internal static class UserInteraction
         : LanguagePrimitives.IsTrue(cmdlet.GetVariableValue("WhatIfPreference"));
 
     /// <summary>Writes a warning that is wrapped for the terminal.</summary>
-    public static void Warn(this Cmdlet cmdlet, string text) => cmdlet.WriteWarning(WrapWarning(text));
+    public static void Warn(this PSCmdlet cmdlet, Message text) => cmdlet.WriteWarning(WrapWarning(text, cmdlet.CurrentFolder()));
 
     /// <summary>Shows a warning where there is no warning stream: while parameters are bound, and after Ctrl+C.</summary>
-    public static void Warn(this PSHost host, string text) => host.UI?.WriteWarningLine(WrapWarning(text));
+    public static void Warn(this PSHost host, Message text, string? folder = null) => host.UI?.WriteWarningLine(WrapWarning(text, folder));
+
+    /// <summary>The folder where relative paths start; null if the current location is not in the file system.</summary>
+    public static string? CurrentFolder(this PSCmdlet cmdlet) => cmdlet.SessionState.Path.CurrentLocation.AsFolder();
+
+    /// <inheritdoc cref="CurrentFolder"/>
+    public static string? AsFolder(this PathInfo location) => location.Provider.Name == "FileSystem" ? location.ProviderPath : null;
 
     // Returns null if the session is not interactive.
     public static SecureString? PromptForSecret(this PSCmdlet cmdlet, string question)
@@ -51,7 +57,7 @@ internal static class UserInteraction
 
         try
         {
-            string shown = TerminalText.ForConsole(TerminalText.Sanitize(question));
+            string shown = MessageRenderer.ForConsole(question);
             return user.PromptForChoice(caption, shown, [new("&Yes"), new("&No")], defaultChoice: 1) == 0;
         }
         catch (Exception e) when (MeansNoPrompt(e))
@@ -84,7 +90,7 @@ internal static class UserInteraction
         }
     }
 
-    private static string WrapWarning(string text) => TerminalText.ForConsole(text, "WARNING: ".Length);
+    private static string WrapWarning(Message text, string? folder) => MessageRenderer.ForConsole(text, folder, "WARNING: ".Length);
 
     private static bool MeansNoPrompt(Exception e)
         => e is HostException or NotSupportedException or NotImplementedException or InvalidOperationException;

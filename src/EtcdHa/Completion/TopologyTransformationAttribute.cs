@@ -66,7 +66,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
         => topology is not null && Results.TryGetValue(topology, out EarlierResults? results) ? results : null;
 
     /// <exception cref="EtcdTopologyException">The file is unreadable or invalid.</exception>
-    internal static EtcdTopology Read(string file, Action<string> warn)
+    internal static EtcdTopology Read(string file, Action<Message> warn)
     {
         ValidatedTopology validated = TopologyRules.Validate(TopologyFiles.Load(file));
         foreach (string warning in validated.RepeatedWarnings)
@@ -144,7 +144,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
             && preference is ActionPreference.SilentlyContinue or ActionPreference.Ignore;
         try
         {
-            return Read(file, isSilent ? _ => { } : engine.Host.Warn);
+            return Read(file, isSilent ? _ => { } : text => engine.Host.Warn(text));
         }
         catch (EtcdHaException e)
         {

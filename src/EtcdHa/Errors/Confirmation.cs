@@ -12,7 +12,7 @@ internal static class Confirmation
 
     public static bool ConfirmChange(this PSCmdlet cmdlet, string description, string question, string caption)
     {
-        string wrapped = TerminalText.ForConsole(TerminalText.Sanitize(description), "What if: ".Length);
+        string wrapped = MessageRenderer.ForConsole(description, firstColumn: "What if: ".Length);
         return Ask(cmdlet, () => cmdlet.ShouldProcess(wrapped, TerminalText.Sanitize(question), caption));
     }
 

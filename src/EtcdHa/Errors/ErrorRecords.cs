@@ -12,9 +12,6 @@ internal static class ErrorRecords
     /// <summary>The ID of any exception that is not EtcdHa's own, which indicates a bug or a problem on the workstation.</summary>
     public const string UnexpectedErrorId = EtcdOperationError.Unexpected;
 
-    // PowerShell prints the cmdlet's name before the message, and a label before the recommended action.
-    private const int LabelWidth = 33;
-
     /// <summary>The categories of staging and plan errors. For other errors, the exception type determines the category.</summary>
     internal static readonly IReadOnlyDictionary<EtcdError, ErrorCategory> Categories =
         new Dictionary<EtcdError, ErrorCategory>
@@ -88,10 +85,10 @@ internal static class ErrorRecords
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";
-            IEnumerable<string> actions = SameCause.Group(failed.Operation.Errors, error => error.Member, error => error.Message)
-                .Skip(1).Select(same => same.First().RecommendedAction)
-                .Prepend(ActionOf(failed.Cause.Error)).Where(action => action.Length > 0).Distinct();
-            record.ErrorDetails = Details(message, string.Join('\n', actions));
+            IEnumerable<Message> actions = SameCause.Group(failed.Failures, failure => failure.Member?.Name, failure => failure.Message)
+                .Skip(1).Select(same => same.First().Error).OfType<EtcdHaException>().Select(error => error.Advice)
+                .Prepend(ActionOf(failed.Cause.Error)).Where(action => !action.IsEmpty).Distinct();
+            record.ErrorDetails = new AdviceDetails(message, Message.Join(actions));
             return record;
         }
 
@@ -100,23 +97,13 @@ internal static class ErrorRecords
             ? new(own, own.ErrorId, Category(own), own.Subject ?? target)
             : new(exception, UnexpectedErrorId, ErrorCategory.NotSpecified, target);
         string text = exception is EtcdHaException ? exception.Message : TerminalText.Line(exception.Message, TerminalText.MaxSentence);
-        created.ErrorDetails = Details(namesPlace ? text : $"{place}: {text}", ActionOf(exception));
+        created.ErrorDetails = new AdviceDetails(namesPlace ? text : $"{place}: {text}", ActionOf(exception));
         return created;
     }
 
-    private static string ActionOf(Exception exception) => (exception as EtcdHaException)?.RecommendedAction
+    private static Message ActionOf(Exception exception) => (exception as EtcdHaException)?.Advice
         ?? $"The cause is a bug in EtcdHa or a problem on this computer (exception type {exception.GetType().FullName}). "
             + "Run Get-Error to see where the error occurred.";
-
-    private static ErrorDetails Details(string message, string action)
-    {
-        message = TerminalText.ForConsole(message, LabelWidth);
-        action = TerminalText.ForConsole(action, LabelWidth);
-
-        // PowerShell displays the recommended action only since version 7.5.
-        bool showsAction = typeof(PSObject).Assembly.GetName().Version >= new Version(7, 5);
-        return new(showsAction ? message : $"{message}\n{action}".TrimEnd()) { RecommendedAction = action };
-    }
 
     private static ErrorCategory Category(EtcdHaException exception) => exception switch
     {

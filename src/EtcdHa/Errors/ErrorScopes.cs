@@ -6,11 +6,20 @@ namespace EtcdHa.Errors;
 /// <summary>Reports EtcdHa exceptions as terminating or non-terminating errors.</summary>
 internal static class ErrorScopes
 {
-    /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
-    public static void Terminate(this Cmdlet cmdlet, ErrorRecord error)
+    /// <summary>Writes a non-terminating error.</summary>
+    public static void Report(this PSCmdlet cmdlet, ErrorRecord error)
     {
+        Render(cmdlet, error);
+        cmdlet.WriteError(error);
+    }
+
+    /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
+    public static void Terminate(this PSCmdlet cmdlet, ErrorRecord error)
+    {
+        Render(cmdlet, error);
+
         // With -ErrorAction Stop, WriteError ends the whole script. ThrowTerminatingError alone would end only the current statement.
-        if (cmdlet is PSCmdlet command && command.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
+        if (cmdlet.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
         {
             cmdlet.WriteError(error);
         }
@@ -19,7 +28,7 @@ internal static class ErrorScopes
     }
 
     /// <summary>Reports an EtcdHa exception from the work as a terminating error.</summary>
-    public static void Require(this Cmdlet cmdlet, object? target, Action work, string? place = null)
+    public static void Require(this PSCmdlet cmdlet, object? target, Action work, string? place = null)
     {
         try
         {
@@ -42,17 +51,17 @@ internal static class ErrorScopes
     }
 
     /// <summary>Ends the command if the file that was given as its topology is invalid.</summary>
-    public static void RequireValid(this Cmdlet cmdlet, EtcdTopology? topology)
+    public static void RequireValid(this PSCmdlet cmdlet, EtcdTopology? topology)
         => cmdlet.Require(null, () => TopologyTransformationAttribute.RequireValid(topology));
 
     /// <summary>Reports an EtcdHa exception from the work as a non-terminating error.</summary>
-    public static void Attempt(this Cmdlet cmdlet, object? target, Action work, string? place = null)
-        => Attempt(cmdlet.WriteError, target, work, place);
+    public static void Attempt(this PSCmdlet cmdlet, object? target, Action work, string? place = null)
+        => Attempt(cmdlet.Report, target, work, place);
 
-    /// <inheritdoc cref="Attempt(Cmdlet, object?, Action, string?)"/>
+    /// <inheritdoc cref="Attempt(PSCmdlet, object?, Action, string?)"/>
     public static void Attempt(this IPipeline pipeline, object? target, Action work) => Attempt(pipeline.WriteError, target, work, null);
 
-    /// <inheritdoc cref="Attempt(Cmdlet, object?, Action, string?)"/>
+    /// <inheritdoc cref="Attempt(PSCmdlet, object?, Action, string?)"/>
     public static async Task AttemptAsync(this IPipeline pipeline, object? target, Func<Task> work)
     {
         try
@@ -64,6 +73,9 @@ internal static class ErrorScopes
             pipeline.WriteError(ErrorRecords.From(e, target));
         }
     }
+
+    private static void Render(PSCmdlet cmdlet, ErrorRecord error)
+        => error.ErrorDetails = (error.ErrorDetails as AdviceDetails)?.Render(cmdlet.CurrentFolder()) ?? error.ErrorDetails;
 
     private static void Attempt(Action<ErrorRecord> report, object? target, Action work, string? place)
     {

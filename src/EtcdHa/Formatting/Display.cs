@@ -84,6 +84,14 @@ public static class Display
     /// <summary>Returns the color for a line of a status. Unlike a plan, a status has no diff: a hyphen starts a parameter.</summary>
     public static string StatusColor(string line) => line.StartsWith("  ! ", StringComparison.Ordinal) ? "Yellow" : "";
 
+    /// <summary>Returns the color for a line of a host check, which starts with its severity.</summary>
+    public static string CheckColor(string line) => line.Split(' ')[0] switch
+    {
+        nameof(EtcdCheckSeverity.Error) => "Red",
+        nameof(EtcdCheckSeverity.Warning) => "Yellow",
+        _ => "",
+    };
+
     /// <summary>
     /// Formats a setting for display. A list is joined with commas, and a setting without a value is shown as <c>default</c>.
     /// </summary>
@@ -195,21 +203,18 @@ public static class Display
             return text ?? "";
         }
 
-        return string.Join('\n', text.Split('\n').SelectMany(line => TerminalText.Wrap("", line, "", room.Value)));
+        return string.Join('\n', text.Split('\n').SelectMany(line => TerminalText.Wrap(line, room.Value)));
     }
 
     /// <summary>Formats a plan for display, as a list of text lines.</summary>
     public static IReadOnlyList<string> Plan(EtcdPlan plan, PSHost host)
-        => TerminalText.WrapProse(PlanText.Of(plan), LineWidth(host), firstColumn: 0).Split('\n');
-
-    /// <summary>Formats a preflight finding, with the remedy for a warning or an error.</summary>
-    public static string FindingAndRemedy(EtcdHostCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
+        => [.. new MessageRenderer(LineWidth(host) ?? int.MaxValue, folder: null).Lines(PlanText.Of(plan))];
 
     /// <summary>Formats a member's reason and remedy as one cell.</summary>
-    public static string ReasonAndRemedy(EtcdMemberStatus member) => TwoLines(member.Reason, member.Remedy);
+    public static string ReasonAndRemedy(EtcdMemberStatus member) => TwoLines(member.Reason, InCell(member.Advice));
 
     /// <summary>Formats a quorum decision and its remedy as one cell.</summary>
-    public static string TextAndRemedy(EtcdQuorumDecision decision) => TwoLines(decision.Text, decision.Remedy);
+    public static string TextAndRemedy(EtcdQuorumDecision decision) => TwoLines(decision.Text, InCell(decision.Advice));
 
     /// <summary>Formats a step's target and reason as one cell.</summary>
     public static string TargetAndReason(EtcdStepResult step) => TwoLines(step.Target, step.Reason);
@@ -224,11 +229,7 @@ public static class Display
     public static string FileAndFindings(EtcdFileCheck file) => TwoLines(file.Path, Joined(file.Findings));
 
     /// <summary>Formats a path, as <c>./name</c> if it is inside the given folder. Control characters are replaced.</summary>
-    public static string RelativePath(string path, string folder)
-        => TerminalText.Sanitize(
-            folder.Length > 1 && path.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal)
-                ? "." + path[folder.Length..]
-                : path);
+    public static string RelativePath(string path, string folder) => TerminalText.Sanitize(TerminalText.RelativePath(path, folder));
 
     /// <summary>Formats a run's command and its unfinished step, if any, as one cell.</summary>
     public static string CommandAndStep(EtcdRunJournal run) => TwoLines(run.Command, run.StepInFlight?.ToString() ?? "");
@@ -251,8 +252,8 @@ public static class Display
         }
     }
 
-    private static string FindingAndRemedy(EtcdCheckSeverity severity, string finding, string remedy)
-        => TwoLines(finding, severity < EtcdCheckSeverity.Warning ? "" : remedy);
+    // A command cannot be copied from a cell.
+    private static string InCell(Message remedy) => remedy.HasCommands ? "Get-EtcdCluster shows the next steps." : remedy.ToString();
 
     // Two wide columns would not fit, and PowerShell would hide the second one.
     private static string TwoLines(string first, string second)

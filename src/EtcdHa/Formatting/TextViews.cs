@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Management.Automation;
 using System.Management.Automation.Host;
+using EtcdHa.Async;
 using EtcdHa.Core.Features.Status;
 
 namespace EtcdHa.Formatting;
@@ -11,19 +13,31 @@ public static class TextViews
     public static int Width(PSHost host) => TerminalText.TextWidth(Display.LineWidth(host));
 
     /// <summary>Returns the lines that display a summary of a cluster's status.</summary>
-    public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster, PSHost host)
+    public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster, PSHost host, PathInfo location)
+        => Render(StatusSummary.Of(cluster), host, location);
+
+    /// <summary>Returns the lines that display one step, as in the status.</summary>
+    public static IReadOnlyList<string> Action(EtcdAction action, PSHost host, PathInfo location)
+        => Render(StatusSummary.Step(action).AsItem(), host, location);
+
+    /// <summary>Returns the lines that display a check of a host, with the remedy for a warning or an error.</summary>
+    public static IReadOnlyList<string> HostCheck(EtcdHostCheck check, PSHost host, PathInfo location)
     {
-        int width = Width(host);
-        return [.. StatusSummary.Of(cluster).SelectMany(line => TerminalText.WrapAt(line, width))];
+        bool showsRemedy = check.Severity >= EtcdCheckSeverity.Warning && !check.Advice.IsEmpty;
+        return
+        [
+            .. Labeled($"{check.Severity,-12}{check.Member}  {check.Check,-15} ", check.Finding, host),
+            .. showsRemedy ? Render(check.Advice.AsItem(), host, location) : [],
+        ];
     }
 
     /// <summary>The lines for one numbered recovery option: what to do, which data is lost, and the command.</summary>
-    public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option, PSHost host)
+    public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option, PSHost host, PathInfo location)
     {
         int width = Width(host);
         if (option.Method == EtcdRecoveryMethod.None)
         {
-            return [.. TerminalText.WrapAt($"-  Not usable: {option.Source}", width), .. Field("Reason", option.AvailableData)];
+            return [.. TerminalText.Wrap($"-  Not usable: {option.Source}", width), .. Field("Reason", option.AvailableData)];
         }
 
         string?[] found =
@@ -34,14 +48,13 @@ public static class TextViews
         ];
         return
         [
-            .. TerminalText.WrapAt($"{option.Number}. {option.Description}", width),
+            .. Render($"{option.Number}. " + option.Instructions, host, location),
             .. option.AvailableData.Length > 0 ? Field("Found", string.Join(", ", found.OfType<string>())) : [],
             .. Field("Data loss", option.DataLoss.Length > 0 ? option.DataLoss : "none"),
-            .. option.Command.Length > 0 ? Field("Command", option.Command, TerminalText.Backtick) : [],
+            .. option.CommandLine is { } command ? Render("   Command:" + command, host, location) : [],
         ];
 
-        IEnumerable<string> Field(string label, string text, string lineEnd = "")
-            => TerminalText.Wrap($"   {label + ":",-12}", text, lineEnd, width);
+        IEnumerable<string> Field(string label, string text) => Labeled($"   {label + ":",-12}", text, host);
     }
 
     /// <summary>
@@ -58,4 +71,12 @@ public static class TextViews
             .SelectMany(details => format([.. details]).ReplaceLineEndings("\n").Trim('\n').Split('\n').Prepend("")),
         .. operation.Quorum is { } quorum ? ["", $"Cluster: {StatusSummary.Quorum(quorum)}"] : Array.Empty<string>(),
     ];
+
+    private static string[] Render(Message message, PSHost host, PathInfo location)
+        => [.. new MessageRenderer(Width(host), location.AsFolder()).Lines(message)];
+
+    // A long path is indented less, so that PowerShell does not break it.
+    private static IEnumerable<string> Labeled(string label, string text, PSHost host)
+        => TerminalText.Wrap(text, Math.Max(Width(host) - label.Length, Width(host) / 3))
+            .Select((line, index) => index == 0 ? label + line : line.PadLeft(Math.Min(label.Length + line.Length, Width(host))));
 }

@@ -190,12 +190,9 @@
     <Column>Member</Column>
     <Column WrapsAfter="46">Evidence</Column>
   </Table>
-  <List Type="EtcdAction">
-    <Column>Description</Column>
-    <Column>Condition</Column>
-    <Column Optional="true">DataLoss</Column>
-    <Column Optional="true">Command</Column>
-  </List>
+  <Text Type="EtcdAction" Color="StatusColor">
+    $_ -is [EtcdHa.EtcdAction] ? [EtcdHa.Formatting.TextViews]::Action($_, $Host, $PWD) : "$_"
+  </Text>
   <List Type="EtcdClusterRestore">
     <Column>Source</Column>
     <Column>ClusterId</Column>
@@ -204,7 +201,9 @@
     <Column>Revision</Column>
     <Column As="Took">Duration</Column>
   </List>
-  <Text Type="EtcdRecoveryOption">$_ -is [EtcdHa.EtcdRecoveryOption] ? [EtcdHa.Formatting.TextViews]::RecoveryOption($_, $Host) : "$_"</Text>
+  <Text Type="EtcdRecoveryOption" Color="StatusColor">
+    $_ -is [EtcdHa.EtcdRecoveryOption] ? [EtcdHa.Formatting.TextViews]::RecoveryOption($_, $Host, $PWD) : "$_"
+  </Text>
   <Table Type="EtcdRecoveryOption" View="Table" Wrap="true">
     <Column Align="Right">Number</Column>
     <Column>Method</Column>
@@ -248,7 +247,7 @@
     <Column WrapsAfter="58">Reason</Column>
   </Table>
   <Text Type="EtcdClusterStatus" Color="StatusColor">
-    $_ -is [EtcdHa.EtcdClusterStatus] ? [EtcdHa.Formatting.TextViews]::Cluster($_, $Host) : "$_"
+    $_ -is [EtcdHa.EtcdClusterStatus] ? [EtcdHa.Formatting.TextViews]::Cluster($_, $Host, $PWD) : "$_"
   </Text>
   <Table Type="EtcdClusterStatus" View="Table">
     <Column>Cluster</Column>
@@ -282,11 +281,14 @@
     <Column Tone="true" Width="7">Level</Column>
     <Column WrapsAfter="50">Message</Column>
   </Table>
-  <Table Type="EtcdHostCheck" Wrap="true">
+  <Text Type="EtcdHostCheck" Color="CheckColor">
+    $_ -is [EtcdHa.EtcdHostCheck] ? [EtcdHa.Formatting.TextViews]::HostCheck($_, $Host, $PWD) : "$_"
+  </Text>
+  <Table Type="EtcdHostCheck" View="Table" Wrap="true">
     <Column Tone="true">Severity</Column>
     <Column>Member</Column>
     <Column>Check</Column>
-    <Column WrapsAfter="39" Row="FindingAndRemedy">Finding</Column>
+    <Column WrapsAfter="39">Finding</Column>
   </Table>
   <Table Type="EtcdFileCheck" Group="Member" Wrap="true">
     <Column Tone="true">Passed</Column>

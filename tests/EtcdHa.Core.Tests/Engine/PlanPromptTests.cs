@@ -76,7 +76,7 @@ public sealed class PlanPromptTests
             DataLoss = "none.",
             Downtime = "none.",
         };
-        return PlanPrompt.Of(plan, context, warnings).Brief.TrimEnd().Split('\n');
+        return PlanPrompt.Of(plan, context, [.. warnings]).Brief.TrimEnd().Split('\n');
 
         static ResolvedSshTarget Target(EtcdMember member)
             => new(member.Address, 22, "ubuntu", [], [], EtcdHostKeyPolicy.Strict, null, TimeSpan.Zero);

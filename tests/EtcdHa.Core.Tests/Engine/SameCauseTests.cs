@@ -16,9 +16,4 @@ public sealed class SameCauseTests
             [errors[0].Message + " The same happened on infra10.", errors[2].Message],
             SameCause.Merge(errors, error => error.Host, error => error.Message));
     }
-
-    [Fact]
-    public void An_error_is_wrapped_at_spaces_but_not_inside_a_command() => Assert.Equal(
-        "The file\n/a/long/path is missing.\nRun:\nInstall-EtcdImage '/a/long/path' -Member infra0",
-        TerminalText.WrapProse("The file /a/long/path is missing. Run: Install-EtcdImage '/a/long/path' -Member infra0", 25, 10));
 }

@@ -51,7 +51,7 @@ public sealed class StagedRotationTests : IDisposable
             Assert.True(_staging.Ca.Read(Make.Now).HasKey);
             if (pass != EtcdCaRotationPhase.RemoveOldCa)
             {
-                Assert.All(_topology.Members, m => Assert.Empty(_staging.Certificates(_topology, m, Make.Now).Missing()));
+                Assert.All(_topology.Members, m => Assert.Empty(_staging.Certificates(_topology, m, Make.Now).ToIssue()));
             }
         }
 

@@ -164,7 +164,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
         Assert.Equal("CertificateUnsupported", Assert.Throws<EtcdCertificateException>(() => Missing(_topology)).ErrorId);
         Assert.NotEmpty(Missing(_topology with { ClusterId = "beef" }));
 
-        IReadOnlyList<string> Missing(EtcdTopology topology) => _staging.Certificates(topology, topology.Members[0], Now).Missing();
+        IReadOnlyList<string> Missing(EtcdTopology topology) => _staging.Certificates(topology, topology.Members[0], Now).ToIssue();
     }
 
     [Fact]

@@ -146,7 +146,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         orderby to.Name
         let first = blocked.First()
         let ports = blocked.Select(link => link.Endpoint.Port).Distinct().ToArray()
-        let open = first.Result.Value is null ? (first.Result.Remedy, Commands: []) : first.Endpoint.Firewall!.Open(to, ports)
+        let open = first.Result.Value is null ? (Remedy: $"{first.Result.Remedy}", Commands: []) : first.Endpoint.Firewall!.Open(to, ports)
         let sources = string.Join(", ", blocked.Select(link => link.From.Member).Distinct())
         select new HostCause(
             PortBlocked, to,

@@ -1,8 +1,10 @@
 namespace EtcdHa.Core.Cluster.Checks;
 
 /// <summary>The result of one host check. It does not record which host or member was checked.</summary>
-internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Severity, string Finding, string Remedy = "")
+internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Severity, string Finding)
 {
+    public Message Remedy { get; init; } = Message.Empty;
+
     /// <summary>What was checked, such as a path or a port. Empty if the check has one result per host.</summary>
     public string Target { get; init; } = "";
 
@@ -20,20 +22,20 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
         => new(check, EtcdCheckSeverity.Passed, finding) { Value = value };
 
     public static CheckResult Inform(EtcdHostCheckKind check, string finding, string remedy = "")
-        => new(check, EtcdCheckSeverity.Information, finding, remedy);
+        => new(check, EtcdCheckSeverity.Information, finding) { Remedy = remedy };
 
-    public static CheckResult Warn(EtcdHostCheckKind check, string finding, string remedy)
-        => new(check, EtcdCheckSeverity.Warning, finding, remedy);
+    public static CheckResult Warn(EtcdHostCheckKind check, string finding, Message remedy)
+        => new(check, EtcdCheckSeverity.Warning, finding) { Remedy = remedy };
 
-    public static CheckResult Error(EtcdHostCheckKind check, string finding, string remedy)
-        => new(check, EtcdCheckSeverity.Error, finding, remedy);
+    public static CheckResult Error(EtcdHostCheckKind check, string finding, Message remedy)
+        => new(check, EtcdCheckSeverity.Error, finding) { Remedy = remedy };
 
     /// <summary>Removes the host name from the start of the error's message, because the output already shows the host.</summary>
     public static CheckResult Of(EtcdHostCheckKind check, EtcdHaException error, string host)
     {
         string prefix = host + ": ";
         string finding = error.Message.StartsWith(prefix, StringComparison.Ordinal) ? error.Message[prefix.Length..] : error.Message;
-        return Error(check, finding, error.RecommendedAction) with { ErrorId = error.ErrorId };
+        return Error(check, finding, error.Advice) with { ErrorId = error.ErrorId };
     }
 
     /// <summary>A warning that a command on the host failed, so the check lacks a value that it needs.</summary>

@@ -3,7 +3,7 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>A fault on a member's host, or between the hosts.</summary>
 /// <param name="Member">The member on whose host the commands run.</param>
 /// <param name="Remedy">What to do. It introduces the commands.</param>
-internal sealed record HostCause(EtcdFindingId Id, EtcdMember Member, string Evidence, string Remedy, IReadOnlyList<string> Commands)
+internal sealed record HostCause(EtcdFindingId Id, EtcdMember Member, string Evidence, Message Remedy, IReadOnlyList<string> Commands)
 {
     /// <summary>The names of the members that are down because of this fault. Empty without evidence that it stops etcd.</summary>
     public IReadOnlyList<string> Stops { get; init; } = [];

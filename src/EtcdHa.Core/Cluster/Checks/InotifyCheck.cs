@@ -27,8 +27,9 @@ internal sealed class InotifyCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Inotify;
-        const string Remedy = "Run sysctl -w fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288, "
-            + "and add both settings to a file in /etc/sysctl.d.";
+        Message remedy = ShellSteps.Step(
+            "Raise both limits, and add them to a file in /etc/sysctl.d:",
+            "sysctl -w fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288");
         long[] numbers = [.. answer.Rows("inotify", 4).Take(1).SelectMany(fields => fields)
             .Select(f => long.TryParse(f, NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out long number) ? number : -1)];
         if (numbers is not [>= 0 and var instances, >= 0 and var used, >= 0 and var watches, >= 0 and var cgroups])
@@ -45,14 +46,14 @@ internal sealed class InotifyCheck : IHostCheck
                 Kind,
                 $"fs.inotify.max_user_instances is {instances}, root already uses {used} inotify instances, "
                 + $"and the kubelet needs {KubeletInstances} more",
-                Remedy);
+                remedy);
         }
         else if (!isRunning && watches < 2 * cgroups)
         {
             yield return Warn(
                 Kind,
                 $"fs.inotify.max_user_watches is only {watches}, but the kubelet and systemd each need {cgroups} watches (one per cgroup)",
-                Remedy);
+                remedy);
         }
         else
         {

@@ -17,8 +17,8 @@ internal sealed class SwapCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Swap;
-        const string Remedy = "Run swapoff -a. Then remove the swap entry from /etc/fstab, or mask the systemd swap unit. "
-            + "etcd misses heartbeats when its memory is swapped out.";
+        const string Remedy = "etcd misses heartbeats when its memory is swapped out. Turn swap off, also for the next boot. "
+            + "If a systemd swap unit turns it on, mask that unit.";
 
         // The first line of /proc/swaps is the header.
         string[] lines = answer.Values("swap");

@@ -32,8 +32,9 @@ internal static class AccessFindings
                 PermissionDenied, Warning, null,
                 $"etcd authentication is enabled, and etcd refuses maintenance requests from the user {User}: {error}",
                 Proposals.Manual(
-                    $"As etcd's root user, run '{etcdctl} user add {User}{noPassword}' if the user does not exist, and then "
-                    + $"'{etcdctl} user grant-role {User} root'.")));
+                    "As etcd's root user, create the user if it does not exist, and give it the root role:"
+                    + ShellSteps.Command($"{etcdctl} user add {User}{noPassword}")
+                    + ShellSteps.Command($"{etcdctl} user grant-role {User} root"))));
     }
 
     public static IEnumerable<EtcdFinding> OfRoute(Advice advice) => advice.Facts.Tunneled.Count == 0

@@ -38,7 +38,7 @@ internal sealed class Advice(ClusterFacts facts)
 
     /// <summary>Returns the commands and the manual task that resolve an error about a member.</summary>
     public IEnumerable<Proposal> Resolve(EtcdHaException error, EtcdMember member)
-        => CommandsFor(error).Append(Proposals.Manual(error.RecommendedAction, member));
+        => CommandsFor(error).Append(Proposals.Manual(error.Advice, member));
 
     public IEnumerable<Proposal> CommandsFor(EtcdHaException error) => ErrorProposals.For(error) is { } command ? [command(Commands)] : [];
 
@@ -94,7 +94,7 @@ internal sealed class Advice(ClusterFacts facts)
     }
 
     // Returns what to do instead of a command that would issue certificates, or reject those of the peers' CA; otherwise null.
-    private string? WithSeparatePeerCa(ChangeRequest request)
+    private Message? WithSeparatePeerCa(ChangeRequest request)
     {
         if (facts.Topology.ManagedBy != EtcdManager.EtcdHa || !request.Targets.Any(member => member.HasSeparatePeerCa(facts.Topology)))
         {
@@ -108,7 +108,7 @@ internal sealed class Advice(ClusterFacts facts)
             ClusterOperation.Install => $"Make the change in {MemberSteps.ManifestPath} yourself, on one host at a time",
             _ => null,
         };
-        return task is null ? null : $"EtcdHa cannot do this, because the peers have a separate CA. {task}. Then run: {facts.Refresh}";
+        return task is null ? null : $"EtcdHa cannot do this, because the peers have a separate CA. {task}. Then run:" + facts.Refresh;
     }
 
     // A new or reinstalled host needs certificates, and an import does not copy the CA key.
@@ -148,7 +148,7 @@ internal sealed class Advice(ClusterFacts facts)
         }
 
         // A restore may be the only way out, so it stays in the advice if the operator can meet its precondition.
-        string? preparation = proposal.Request is RestoreRequest ? RestoreAdvice.Preparation(OwnRefusal(proposal)) : null;
+        Message? preparation = proposal.Request is RestoreRequest ? RestoreAdvice.Preparation(OwnRefusal(proposal)) : null;
         bool isPossible = preparation is null ? IsPossible(proposal) : proposal.Helps && proposal.Request!.IsReady(facts);
         if (!isPossible)
         {
@@ -166,7 +166,7 @@ internal sealed class Advice(ClusterFacts facts)
         return refusal switch
         {
             null when LacksCaKey(request) => WithCaKey(proposal),
-            null => preparation is null ? proposal : proposal.After($"{proposal.Description} {preparation}"),
+            null => preparation is null ? proposal : proposal.After(proposal.Description + " " + preparation),
             EtcdError.LocalStateStale => Allowed(Commands.AcceptRunningMembers()),
             EtcdError.MinorVersionChange or EtcdError.BackupProtectionDropped => Allowed(Commands.Refresh()),
             _ => null,

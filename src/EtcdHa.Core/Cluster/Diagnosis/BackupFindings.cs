@@ -1,5 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -101,7 +102,7 @@ internal static class BackupFindings
             EtcdBackupScheduleState.Missing => advice.Finding(BackupMissing, Warning, null, evidence, register),
             _ => advice.Finding(
                 BackupMissing, Warning, null, evidence,
-                Proposals.Manual("Fix the cause, and then run 'systemctl start etcdha-backup' on the hosts to take a backup.")),
+                Proposals.Manual(ShellSteps.Step("Fix the cause, and then take a backup on the hosts:", "systemctl start etcdha-backup"))),
         };
     }
 }

@@ -198,7 +198,7 @@ internal sealed class CauseFindings(Advice advice)
         IEnumerable<Proposal> steps = cause.Id switch
         {
             AddressMissing when host is not null => OfAddress(cause, host),
-            PortBlocked => [Proposals.Manual($"{byHand.Description}\netcd can take a minute to connect again.", member)],
+            PortBlocked => [Proposals.Manual(byHand.Description + "\netcd can take a minute to connect again.", member)],
             PortInUse when cause.Commands.Count > 0 => [byHand.If(ChangeIsUnwanted, "that program is not needed")],
 
             KubeletDown or CgroupDriverMismatch when cause.Commands.Count == 0 && isDedicated => advice.FirstAllowed(configure, byHand),
@@ -237,7 +237,7 @@ internal sealed class CauseFindings(Advice advice)
 
         Proposal giveBack = Proposals.Manual(
             $"Give the host of {member} the address {member.Address} again, with a static configuration or a DHCP reservation. "
-                + $"Then run '{Kind.StartCommand(host.Unit?.Name)}' there.",
+                + ShellSteps.Step("Then run there:", Kind.StartCommand(host.Unit?.Name)),
             member);
         return
         [

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -95,14 +96,15 @@ internal static class HostFindings
             yield return advice.Finding(
                 KubeletDown, Warning, member.Name, "the kubelet is not running, so etcd would not be restarted after a failure",
                 advice.FirstAllowed(
-                    Proposals.StartKubelet(member), Proposals.Manual($"Run 'systemctl start kubelet' on {member}.", member)));
+                    Proposals.StartKubelet(member),
+                    Proposals.Manual(ShellSteps.Step($"On {member}, start the kubelet:", "systemctl start kubelet"), member)));
         }
 
         if (host.Etcd is { IsKubeletDisabled: true, Manifest: not null })
         {
             yield return advice.Finding(
                 KubeletDown, Warning, member.Name, "the kubelet is disabled, so etcd would not start after a reboot",
-                Proposals.Manual($"Run 'systemctl enable kubelet' on {member}.", member));
+                Proposals.Manual(ShellSteps.Step($"On {member}, enable the kubelet:", "systemctl enable kubelet"), member));
         }
 
         EtcdCommandLine? settings = host.Etcd.Settings;

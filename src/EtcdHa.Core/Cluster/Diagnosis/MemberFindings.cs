@@ -42,7 +42,7 @@ internal static class MemberFindings
 
     /// <summary>Returns what the operator must fix before a member that has never started can start; nothing if that is unknown.</summary>
     private static Proposal[] FixStart(ClusterFacts facts, EtcdMember member)
-        => facts.HostOf(member)?.StartFailure is { } cause ? [Proposals.Manual(cause.RecommendedAction, member)] : [];
+        => facts.HostOf(member)?.StartFailure is { } cause ? [Proposals.Manual(cause.Advice, member)] : [];
 
     private static EtcdFinding? OfMember(Advice advice, EtcdMember member)
     {
@@ -185,8 +185,8 @@ internal static class MemberFindings
 
     // The finding about the quorum knows no units, so this step is also offered without a quorum.
     private static Proposal StartUnit(EtcdTopology topology, EtcdMember member, string unit) => Proposals.Manual(
-        $"Run 'systemctl start {PosixShell.Word(unit)}' on the host of {member}. "
-            + $"If etcd exits, run: {CommandText.Log(topology, member.Name)}",
+        ShellSteps.Step($"On the host of {member}, start etcd:", $"systemctl start {PosixShell.Word(unit)}")
+            + "If etcd exits, run:" + CommandText.Log(topology, member.Name),
         member);
 
     private static Proposal FirstStep(Advice advice, InspectedHost host)
@@ -285,8 +285,10 @@ internal static class MemberFindings
         return
         [
             Proposals.Manual(
-                $"Run 'etcdctl member remove {id}' on a healthy member, and then run Get-EtcdCluster again. EtcdHa cannot remove "
-                + $"{member} itself, because it cannot lock a majority of the hosts.", member),
+                $"EtcdHa cannot remove {member} itself, because it cannot lock a majority of the hosts. "
+                    + ShellSteps.RemoveMember(facts.Topology, facts.Topology.Members.MaxBy(facts.IsHealthy)!, id)
+                    + "Then run Get-EtcdCluster again.",
+                member),
         ];
     }
 

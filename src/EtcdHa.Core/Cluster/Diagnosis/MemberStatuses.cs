@@ -158,7 +158,8 @@ internal static class MemberStatuses
             Findings = own,
             Reason = status.Reason.Length > 0 && own.All(f => f.Id != EtcdFindingId.HostInOtherCluster) ? status.Reason
                 : string.Join("; ", own.Select(f => f.Evidence)),
-            Remedy = string.Join('\n', ClusterDiagnosis.NextSteps(first).Select(step => $"{step.Description}\n{step.Command}".TrimEnd())),
+            Advice = Message.Join(
+                ClusterDiagnosis.NextSteps(first).Select(step => step.Instructions + (step.CommandLine ?? Message.Empty))),
         };
     }
 

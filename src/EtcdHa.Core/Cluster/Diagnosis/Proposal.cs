@@ -8,7 +8,7 @@ internal sealed record Placeholder(string Name);
 
 /// <summary>A command or a manual task that may resolve a finding. <see cref="Advice"/> decides whether to recommend it.</summary>
 /// <param name="Cmdlet">The name of the cmdlet; empty for a manual task.</param>
-internal sealed record Proposal(string Description, string Cmdlet = "")
+internal sealed record Proposal(Message Description, string Cmdlet = "")
 {
     public EtcdActionCondition Condition { get; private init; }
 
@@ -36,8 +36,9 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     public string DataLoss { get; private init; } = "";
 
     /// <summary>The description, preceded by the conditions.</summary>
-    public string Text => Clauses.Count == 0 ? Description
-        : $"If {string.Join(", and ", Clauses)}, {char.ToLowerInvariant(Description[0])}{Description[1..]}";
+    public Message Text => Clauses.Count == 0 ? Description
+        : Description.WithProse(
+            (line, i) => i > 0 ? line : $"If {string.Join(", and ", Clauses)}, {char.ToLowerInvariant(line[0])}{line[1..]}");
 
     private IReadOnlyList<string> Clauses { get; init; } = [];
 
@@ -48,7 +49,7 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     public Proposal When(bool helps) => this with { Helps = Helps && helps };
 
     /// <param name="task">What the operator must do before the command, as one or more sentences.</param>
-    public Proposal After(string task) => this with { Description = task, NeedsPreparation = true };
+    public Proposal After(Message task) => this with { Description = task, NeedsPreparation = true };
 
     /// <summary>Returns a copy that applies only if the operator confirms a condition.</summary>
     /// <param name="clause">The condition in words, such as "the host is gone permanently"; null if the description implies it.</param>
@@ -77,17 +78,17 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
     public Proposal Preparing(Proposal step) => this with { Condition = step.Condition, Clauses = step.Clauses, Members = step.Members };
 
     /// <summary>Returns a copy whose description ends with a sentence about a side effect.</summary>
-    public Proposal Noting(string sentence) => this with { Description = $"{Description} {sentence}" };
+    public Proposal Noting(Message sentence) => this with { Description = Description + " " + sentence };
 
     /// <summary>Returns the same step as a manual task.</summary>
-    public Proposal ByHand(string instructions) => Noting(instructions) with { Cmdlet = "", Request = null };
+    public Proposal ByHand(Message instructions) => Noting(instructions) with { Cmdlet = "", Request = null };
 
     public EtcdAction ToAction(EtcdTopology topology, string stagingPath)
     {
         EtcdAction action = new()
         {
             Condition = Condition,
-            Description = TerminalText.Sanitize(Text),
+            Instructions = Text,
             Members = [.. Members.Select(m => m.Name)],
             DataLoss = TerminalText.Line(DataLoss, TerminalText.MaxSentence),
         };
@@ -98,7 +99,7 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
 
         if (NeedsPreparation)
         {
-            return action with { Description = $"{action.Description} Then run: {CommandLine(topology, stagingPath)}" };
+            return action with { Instructions = Text + " Then run:" + CommandLine(topology, stagingPath) };
         }
 
         Dictionary<string, object?> parameters = ImportsFromHost ? [] : new() { ["Topology"] = topology };
@@ -108,10 +109,10 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
             parameters[name] = value is Placeholder ? null : value;
         }
 
-        return action with { Cmdlet = Cmdlet, Command = CommandLine(topology, stagingPath), Parameters = parameters };
+        return action with { Cmdlet = Cmdlet, CommandLine = CommandLine(topology, stagingPath), Parameters = parameters };
     }
 
-    private string CommandLine(EtcdTopology topology, string stagingPath)
+    public CommandLine CommandLine(EtcdTopology topology, string stagingPath)
     {
         string arguments = string.Join(' ', Arguments.Select(argument => argument.Value switch
         {
@@ -127,10 +128,11 @@ internal sealed record Proposal(string Description, string Cmdlet = "")
 
         if (Cmdlet == Proposals.ImportCmdlet)
         {
-            return $"{CommandText.Refresh(topology, stagingPath)}{arguments["-Refresh".Length..]}";
+            return CommandText.Refresh(topology, stagingPath).Append(arguments["-Refresh".Length..]);
         }
 
-        string command = CommandText.WithStaging(topology, stagingPath, Cmdlet, arguments);
-        return PipedTo is null ? command : $"{command} | {PipedTo}";
+        CommandLine command = CommandText.WithStaging(topology, stagingPath, Cmdlet, arguments)
+            .WithPaths(Arguments.Where(argument => argument.Name is "Path" or "BackupPath").Select(argument => argument.Value as string));
+        return PipedTo is null ? command : command.Append($"| {PipedTo}");
     }
 }

@@ -35,7 +35,7 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
 
-    public static Proposal Manual(string description, params IReadOnlyList<EtcdMember> members) => new(description) { Members = members };
+    public static Proposal Manual(Message description, params IReadOnlyList<EtcdMember> members) => new(description) { Members = members };
 
     /// <summary>Returns the first step for a host that alone differs from the others.</summary>
     public static Proposal FindCause(EtcdMember member)

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using static EtcdHa.EtcdFindingId;
@@ -286,6 +287,7 @@ internal static class QuorumFindings
         where host.IsAwaitingFirstQuorum
             && host.Etcd is { Own.Count: 1, Manifest: not null, IsKubeletRunning: true, LacksDataFiles: false }
             && NextStartRule.Refusal(host.HostName, facts.Topology, host.Member, host.Etcd) is null
-        select Proposals.Manual($"Run 'kill -KILL {host.Etcd.Own[0].Id}' on its host. The kubelet starts etcd again.", host.Member)
+        let kill = ShellSteps.Step("Kill etcd on its host. The kubelet starts it again:", $"kill -KILL {host.Etcd.Own[0].Id}")
+        select Proposals.Manual(kill, host.Member)
             .If(EtcdActionCondition.ProblemPersists, $"{host.Member} still does not respond");
 }

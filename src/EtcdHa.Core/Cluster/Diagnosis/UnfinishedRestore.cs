@@ -180,7 +180,7 @@ internal sealed class UnfinishedRestore(Advice advice, InspectedHost[] marked)
             restore = survivor is null && _record.Switches.HasFlag(option) ? restore.With(option.ToString(), true) : restore;
         }
 
-        return restore with { Description = restore.Description.Trim(), Members = survivor is null ? [] : [survivor] };
+        return restore with { Description = $"{restore.Description}".Trim(), Members = survivor is null ? [] : [survivor] };
     }
 
     private IEnumerable<Proposal> Abandon()

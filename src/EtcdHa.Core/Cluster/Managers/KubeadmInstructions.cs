@@ -25,21 +25,21 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     private static string AwaitApiServer => $"timeout 300 {Shell($"until {Kubectl} get --raw /readyz; do sleep 2; done")}";
 
     /// <summary>How to add a control plane node, and with it a member.</summary>
-    public static string Join { get; } = Step(
+    public static Message Join { get; } = Step(
         "On a healthy control plane node, print the join command, and then run it on the new node:",
         "sh -c 'kubeadm token create --print-join-command "
             + "--certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)'");
 
     /// <summary>What remains to do in Kubernetes for nodes whose members have been removed.</summary>
-    public static string ForgetNodes(IReadOnlyList<EtcdMember> members) => Steps(
+    public static Message ForgetNodes(IReadOnlyList<EtcdMember> members) => Message.Join(
         Step("On a healthy control plane node, delete the old node from Kubernetes:", $"{Kubectl} delete node {Words(members)}"),
         "An old node that still exists needs 'kubeadm reset' before it joins again. That deletes its data, so run it only on "
             + $"{Names(members)}.",
         Join);
 
-    public string For(ChangeRequest request) => request switch
+    public Message For(ChangeRequest request) => request switch
     {
-        UninstallRequest => Steps(
+        UninstallRequest => Message.Join(
             Step(
                 "This deletes the member's data and the node's certificates, including its copy of the CA. Take a backup, and check with "
                     + $"Test-EtcdQuorum that the other members keep the quorum. Then, only on {Names(request.Targets)}:",
@@ -48,7 +48,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         AddMemberRequest => Join,
         ChangeMemberRequest change when facts.Topology.Members.Count == 1 => ChangeOnlyAddress(change.Member, change.Changed.Address),
         RepairMemberRequest repair when facts.Topology.Members.Count == 1 => ChangeOnlyAddress(repair.Member, repair.Repaired.Address),
-        MembershipRequest => Steps(
+        MembershipRequest => Message.Join(
             $"Replace the node. If {Names(request.Targets)} is down, Remove-EtcdMember removes its member; otherwise kubeadm reset does.",
             ForgetNodes(request.Targets)),
         { Operation: ClusterOperation.Restore } => "A stacked member cannot move to another host. Restore without -Address, name the "
@@ -57,7 +57,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             => Renew(request.Targets),
         { Operation: ClusterOperation.RotateCa } => "kubeadm cannot rotate a CA. Follow \"Manual Rotation of CA Certificates\" in the "
             + "Kubernetes documentation, or migrate the cluster to hosts that EtcdHa manages.",
-        { Operation: ClusterOperation.Upgrade } => Steps(
+        { Operation: ClusterOperation.Upgrade } => Message.Join(
             "kubeadm upgrades etcd together with Kubernetes. To choose the version, set etcd.local.imageTag in its ClusterConfiguration.",
             Step("On a control plane node, list the upgrades and their commands:", "kubeadm upgrade plan")),
         { Operation: ClusterOperation.ConfigureKubelet }
@@ -66,7 +66,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             => "Each API server uses the member on its own node, so there are no endpoints to update.",
         _ when request.Targets.All(member => facts.HostOf(member) is { IsInstalled: false, ClusterId: not null })
             => CreateManifest(request.Targets),
-        _ => Steps(
+        _ => Message.Join(
             Step(
                 "kubeadm generates the manifests. Set etcd's flags in etcd.local.extraArgs of its ClusterConfiguration:",
                 $"{Kubectl} -n kube-system edit configmap kubeadm-config"),
@@ -79,7 +79,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     private static string Words(IEnumerable<EtcdMember> members) => string.Join(' ', members.Select(member => Word(member.Name)));
 
     // Without a configuration file, kubeadm uses its default data directory, and etcd would start an empty cluster there.
-    private string CreateManifest(IReadOnlyList<EtcdMember> members)
+    private Message CreateManifest(IReadOnlyList<EtcdMember> members)
     {
         if (members.All(member => facts.HostOf(member)!.Restore is not null))
         {
@@ -97,7 +97,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     }
 
     /// <summary>Returns how to replace certificates with new keys. A renewal needs the old files, and keeps their SANs.</summary>
-    public string Reissue(EtcdMember member, IReadOnlyList<string> names) => Step(
+    public Message Reissue(EtcdMember member, IReadOnlyList<string> names) => Step(
         $"On {member}, issue {string.Join(" and ", names)} again. etcd/ca.crt and etcd/ca.key must be the cluster's:",
         [
             WriteConfig(member, member.Address),
@@ -108,7 +108,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             "systemctl restart kubelet",
         ]);
 
-    private string Renew(IReadOnlyList<EtcdMember> members) => Steps(
+    private Message Renew(IReadOnlyList<EtcdMember> members) => Message.Join(
     [
         Step(
             $"On {Names(members)}, {(members.Count > 1 ? "one node at a time, " : "")}renew all of kubeadm's certificates, "
@@ -132,7 +132,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
 
     /// <summary>Returns how to move the only node to another address. It starts although the member list has the old peer URL.</summary>
     /// <param name="address">The member's own address stands for one that the operator must supply.</param>
-    public string ChangeOnlyAddress(EtcdMember member, string address)
+    public Message ChangeOnlyAddress(EtcdMember member, string address)
     {
         EtcdTopology topology = facts.Topology;
         string target = address == member.Address ? "<new address>" : address;
@@ -147,7 +147,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         string url = $"{moved.ListenClientUrl(topology)}/{(IsEtcdBefore(topology, new(3, 4)) ? "v3beta" : "v3")}/cluster/member/update";
         string update = $$"""{"ID":"{{id}}","peerURLs":["{{moved.PeerUrl(topology)}}"]}""";
         string curl = $"curl -gfsS --noproxy '*' --retry 60 --retry-delay 2 --retry-connrefused {TlsOptions(topology, member)}";
-        return Steps(
+        return Message.Join(
             Step(
                 $"On {member}, save a copy of the configuration, and put the new address in the certificates and all other files:",
                 [

@@ -51,11 +51,11 @@ internal static class ManagerRule
     public static EtcdClusterException OfHealthyMember(ClusterFacts facts, EtcdMember member)
         => Error(facts.Topology, Instructions(facts, new UninstallRequest([member], EndsCluster: false)));
 
-    /// <summary>Returns how to do an operation with the other tool. Each shell command has an indented line of its own.</summary>
-    public static string Instructions(ClusterFacts facts, ChangeRequest request) => facts.Topology.ManagedBy == EtcdManager.Kubeadm
+    /// <summary>Returns how to do an operation with the other tool.</summary>
+    public static Message Instructions(ClusterFacts facts, ChangeRequest request) => facts.Topology.ManagedBy == EtcdManager.Kubeadm
         ? new KubeadmInstructions(facts).For(request)
         : new SystemdInstructions(facts).For(request);
 
-    private static EtcdClusterException Error(EtcdTopology topology, string instructions)
-        => new(EtcdError.ManagedByOtherTool, topology, ManagerOf(topology), new TextBlock(instructions)) { Subject = topology };
+    private static EtcdClusterException Error(EtcdTopology topology, Message instructions)
+        => new(EtcdError.ManagedByOtherTool, topology, ManagerOf(topology), instructions) { Subject = topology };
 }

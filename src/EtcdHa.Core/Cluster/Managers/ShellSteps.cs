@@ -8,17 +8,24 @@ namespace EtcdHa.Core.Cluster.Managers;
 /// <summary>Writes the commands that an operator runs on a host.</summary>
 internal static class ShellSteps
 {
-    /// <summary>Returns a sentence, followed by one indented line for each command. Such a line is never wrapped.</summary>
-    public static string Step(string sentence, params IEnumerable<string> commands)
-        => string.Join('\n', commands.Select(command => $"      sudo {command}").Prepend(sentence));
+    /// <summary>Returns a sentence, followed by commands that run as root.</summary>
+    public static Message Step(Message sentence, params IEnumerable<string> commands)
+        => commands.Aggregate(sentence, (before, command) => before + Command($"sudo {command}"));
 
-    public static string Steps(params IEnumerable<string> steps) => string.Join('\n', steps);
+    public static CommandLine Command(string text) => new(text, CommandShell.Posix);
 
     /// <summary>Returns a command that runs a script, so that sudo applies to all of it.</summary>
     public static string Shell(string script) => $"sh -c {PosixShell.Quote(script)}";
 
     /// <summary>Returns the start of an etcdctl command. Before etcd 3.4, etcdctl uses the v2 API by default.</summary>
     public static string Etcdctl(EtcdTopology topology) => IsEtcdBefore(topology, new(3, 4)) ? "env ETCDCTL_API=3 etcdctl" : "etcdctl";
+
+    /// <summary>Returns the start of an etcdctl command that connects to a member from that member's host.</summary>
+    public static string Etcdctl(EtcdTopology topology, EtcdMember member)
+        => $"{Etcdctl(topology)} --endpoints {PosixShell.Word(member.ListenClientUrl(topology))} {TlsOptions(topology, member)}";
+
+    public static Message RemoveMember(EtcdTopology topology, EtcdMember healthy, string id)
+        => Step($"On {healthy}, run:", $"{Etcdctl(topology, healthy)} member remove {id}");
 
     /// <summary>False if the topology's etcd version is unknown.</summary>
     public static bool IsEtcdBefore(EtcdTopology topology, Version version)

@@ -16,37 +16,37 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     private EtcdTopology Topology => facts.Topology;
 
     /// <summary>Returns the command that keeps a removed member from starting again.</summary>
-    public string Disable(EtcdMember member)
+    public Message Disable(EtcdMember member)
         => Step($"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
 
     public string Systemctl(string verb, EtcdMember member) => $"systemctl {verb} {Word(UnitOf(member))}";
 
-    public string For(ChangeRequest request) => request switch
+    public Message For(ChangeRequest request) => request switch
     {
         RestoreRequest restore => Restore(restore),
         StartRequest => OnEach(request.Targets, "start"),
         StopRequest => OnEach(request.Targets, "stop"),
         RestartRequest => OnEach(request.Targets, "restart"),
         UninstallRequest { EndsCluster: true } => OnEach(request.Targets, "disable --now"),
-        UninstallRequest => Steps(
+        UninstallRequest => Message.Join(
             OnEach(request.Targets, "disable --now"), "When the member is down, Remove-EtcdMember removes it from the cluster."),
         AddMemberRequest add => Join(add.Added, []),
         RepairMemberRequest repair => Join(repair.Repaired, repair.Targets),
-        ChangeMemberRequest change => Steps(
+        ChangeMemberRequest change => Message.Join(
             Step(
                 $"On {change.Member}, update the member list:",
                 $"{Etcdctl(change.Member)} member update {IdOf(change.Member)} --peer-urls {Word(change.Changed.PeerUrl(Topology))}"),
             ChangeSettings([change.Member], "Then change the name or the URLs, and issue certificates for a new address.")),
         { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles }
-            => Steps(request.Targets.Select(Renew)),
+            => Message.Join(request.Targets.Select(Renew)),
         { Operation: ClusterOperation.RotateCa } => "Rotate the CA with the tool that installed etcd, or migrate the cluster to hosts that "
             + $"EtcdHa manages. The CA is {Topology.Members[0].PathOf(Topology, KubeadmCertificates.CaCertificateFile)}.",
-        { Operation: ClusterOperation.Upgrade } => Steps(
+        { Operation: ClusterOperation.Upgrade } => Message.Join(
             "Take a backup. Then install the new etcd programs with the tool that installed the old ones, on one host at a time.",
             OnEach(request.Targets, "restart")),
         { Operation: ClusterOperation.ConfigureClients }
             => $"Set --etcd-servers={string.Join(',', Topology.ClientUrls())} on each API server, with the tool that installed it.",
-        { Operation: ClusterOperation.Operate } => Steps(request.Targets.Select(member => Step(
+        { Operation: ClusterOperation.Operate } => Message.Join(request.Targets.Select(member => Step(
             $"On {member}, when the other members are healthy:", Systemctl("stop", member),
             $"etcdutl defrag --data-dir {DirectoryOf(member)}", ChangeOwner(member), Systemctl("start", member)))),
         _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.Own.Count == 0) => OnEach(request.Targets, "start"),
@@ -80,8 +80,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         return name is null or ['-', ..] ? "etcd" : name;
     }
 
-    private string Etcdctl(EtcdMember member)
-        => $"{ShellSteps.Etcdctl(Topology)} --endpoints {Word(member.ListenClientUrl(Topology))} {TlsOptions(Topology, member)}";
+    private string Etcdctl(EtcdMember member) => ShellSteps.Etcdctl(Topology, member);
 
     private string IdOf(EtcdMember member) => facts.EntryAt(member)?.Id ?? facts.HostOf(member)?.MemberId ?? "<member ID>";
 
@@ -89,16 +88,16 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     private string RenameData(EtcdMember member) => $"[ ! -e {DataOf(member)} ] || mv -T {DataOf(member)} {DataOf(member)}.$(date +%s)";
 
-    private string OnEach(IEnumerable<EtcdMember> members, string verb) => Steps(members.GroupBy(member => Systemctl(verb, member))
+    private Message OnEach(IEnumerable<EtcdMember> members, string verb) => Message.Join(members.GroupBy(member => Systemctl(verb, member))
         .Select(same => Step($"On {string.Join(", ", same)}{(same.Count() > 1 ? ", one host at a time" : "")}:", same.Key)));
 
-    private string ChangeSettings(IReadOnlyList<EtcdMember> members, string sentence) => Steps(
+    private Message ChangeSettings(IReadOnlyList<EtcdMember> members, string sentence) => Message.Join(
         Step($"{sentence} To find the file:", Systemctl("cat", members[0])),
         Step(
             $"After the edit, on {string.Join(", ", members)}, one host at a time:",
             "systemctl daemon-reload", Systemctl("restart", members[0])));
 
-    private string Renew(EtcdMember member)
+    private Message Renew(EtcdMember member)
     {
         string[] names = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
         IEnumerable<string> files = names.Select(name => member.PathOf(Topology, name + ".crt")).Distinct();
@@ -108,7 +107,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             Systemctl("restart", member));
     }
 
-    private string Join(EtcdMember joining, IReadOnlyList<EtcdMember> replaced)
+    private Message Join(EtcdMember joining, IReadOnlyList<EtcdMember> replaced)
     {
         EtcdMember[] others = [.. Topology.Members.Except(replaced).OrderByDescending(facts.IsHealthy)];
         if (others.Length == 0)
@@ -117,7 +116,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         }
 
         string etcdctl = Etcdctl(others[0]);
-        return Steps(
+        return Message.Join(
         [
             .. replaced.Select(member => Step($"On {member}, if its host still exists:", MoveDataAside(member))),
             Step(
@@ -133,7 +132,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     }
 
     // The new token keeps a member that misses the restore from joining the restored cluster.
-    private string Restore(RestoreRequest request)
+    private Message Restore(RestoreRequest request)
     {
         EtcdTopology restored = Topology with { Members = request.RestoredMembers(Topology) };
         EtcdMember[] members = [.. restored.Members.Where(request.IsTarget)];
@@ -145,7 +144,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         bool canBump = RestoreRule.CanBumpRevision(Topology);
         string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId}"
             + (canBump ? $" --bump-revision {bump} --mark-compacted" : "") + (request.Survivor is null ? "" : " --skip-hash-check");
-        return Steps(
+        return Message.Join(
         [
             Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", Topology.Members[0])),
             $"Copy {source} to {Snapshot} on {string.Join(", ", members.AsEnumerable())}.",

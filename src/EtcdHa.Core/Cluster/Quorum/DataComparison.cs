@@ -64,7 +64,7 @@ internal static class DataComparison
     /// <summary>Like <see cref="RequireSameAsync"/>, but only warns if the data cannot be compared.</summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
     public static async Task CheckAsync(
-        IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
+        IEtcdClusterClient health, ClusterView view, Action<Message> warn, CancellationToken cancellationToken)
     {
         try
         {
@@ -80,7 +80,7 @@ internal static class DataComparison
     /// Like <see cref="CheckAsync"/>, but skipped if the members run different etcd versions, which compute different hashes.
     /// </summary>
     public static async Task CheckOfOneVersionAsync(
-        IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
+        IEtcdClusterClient health, ClusterView view, Action<Message> warn, CancellationToken cancellationToken)
     {
         if (view.Quorum.Members.Select(m => m.Health?.Version).Distinct().Count() == 1)
         {
@@ -94,7 +94,7 @@ internal static class DataComparison
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
     public static async Task CheckStartedAsync(
-        IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
+        IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<Message> warn,
         CancellationToken cancellationToken)
     {
         EtcdQuorumMember[] healthy = [.. view.Quorum.Members.Where(ClusterView.IsHealthy)];

@@ -85,7 +85,7 @@ internal static class NextStartRule
             Verdict = EtcdQuorumVerdict.Deny,
             Reason = EtcdQuorumReason.UnsafeNextStart,
             Text = refusal.Message.TrimEnd('.'),
-            Remedy = refusal.RecommendedAction,
+            Advice = refusal.Advice,
         };
     }
 

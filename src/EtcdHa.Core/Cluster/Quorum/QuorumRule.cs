@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 using static EtcdHa.EtcdQuorumReason;
@@ -44,7 +45,7 @@ internal static class QuorumRule
             Remaining = numbers.Remaining,
             Quorum = numbers.Quorum,
             Text = evaluation.Text,
-            Remedy = evaluation.Remedy,
+            Advice = evaluation.Remedy,
         };
     }
 
@@ -192,10 +193,10 @@ internal static class QuorumRule
 
     private static Evaluation Allow(EtcdQuorumReason reason, string text) => new(EtcdQuorumVerdict.Allow, reason, text, "");
 
-    private static Evaluation Wait(EtcdQuorumReason reason, string text, string remedy)
+    private static Evaluation Wait(EtcdQuorumReason reason, string text, Message remedy)
         => new(EtcdQuorumVerdict.Wait, reason, text, remedy);
 
-    private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy)
+    private static Evaluation Deny(EtcdQuorumReason reason, string text, Message remedy)
         => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
     // The kubelet must be running, because it stops and starts the pod. With several etcd processes on a host, it is unknown which one a
@@ -219,7 +220,7 @@ internal static class QuorumRule
             {
                 return Wait(
                     KubeletDown, $"{member.Name}: the kubelet is not running, so etcd's static pod cannot be stopped or started",
-                    "Start the kubelet: run systemctl start kubelet on the host.");
+                    ShellSteps.Step($"On {member}, start the kubelet:", "systemctl start kubelet"));
             }
 
             if (host.All.Count > 1)
@@ -252,7 +253,7 @@ internal static class QuorumRule
         };
     }
 
-    private sealed record Evaluation(EtcdQuorumVerdict Verdict, EtcdQuorumReason Reason, string Text, string Remedy);
+    private sealed record Evaluation(EtcdQuorumVerdict Verdict, EtcdQuorumReason Reason, string Text, Message Remedy);
 
     private readonly record struct Numbers(Disruption Disruption, int Remaining, int Voters)
     {

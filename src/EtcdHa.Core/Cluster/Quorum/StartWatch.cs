@@ -40,7 +40,7 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
     {
         if (Array.Find(_certainCauses, cause => cause.Stops.Contains(member.Name)) is { } found)
         {
-            var steps = new TextBlock(ShellSteps.Step(found.Remedy, found.Commands));
+            Message steps = ShellSteps.Step(found.Remedy, found.Commands);
             return new(EtcdError.MemberBlocked, member, found.Member, found.Evidence, steps);
         }
 

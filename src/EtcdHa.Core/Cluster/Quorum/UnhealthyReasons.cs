@@ -42,7 +42,7 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
         }
 
         EtcdHostException? cause = (await StartAsync(topology, member, cancellationToken))?.Cause;
-        return cause is null ? "" : $"{cause.Message.TrimEnd('.')}. {cause.RecommendedAction}";
+        return cause is null ? "" : $"{cause.Message.TrimEnd('.')}. {cause.Advice.WithoutCommands}".TrimEnd();
     }
 
     private async Task<bool> LacksImageAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)

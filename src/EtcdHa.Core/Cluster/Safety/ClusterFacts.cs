@@ -110,7 +110,7 @@ internal sealed partial record ClusterFacts(
     });
 
     /// <summary>The command line that updates the topology and the staging folder from the hosts.</summary>
-    public string Refresh => CommandText.Refresh(Topology, Staged.Path);
+    public CommandLine Refresh => CommandText.Refresh(Topology, Staged.Path);
 
     // Everything that names its timeline itself.
     private ClusterHistory Timelines => Cached.Timelines ??= RecordedHistory

@@ -13,42 +13,44 @@ internal static partial class CommandText
     /// </summary>
     /// <param name="cmdlet">The name of a cmdlet that takes a topology path as its first argument.</param>
     /// <param name="arguments">The remaining arguments, already quoted.</param>
-    public static string For(EtcdTopology topology, string cmdlet, string arguments = "")
-        => (topology.Path is { } path ? $"{cmdlet} {Quote(path)} {arguments}" : $"$topology | {cmdlet} {arguments}").TrimEnd();
+    public static CommandLine For(EtcdTopology topology, string cmdlet, string arguments = "")
+        => new CommandLine(topology.Path is { } path ? $"{cmdlet} {Quote(path)}" : $"$topology | {cmdlet}")
+            .Append(arguments).WithPaths(topology.Path);
 
     /// <summary>Returns the command line that reads the logs of these members.</summary>
-    public static string Log(EtcdTopology topology, params IEnumerable<string> members)
+    public static CommandLine Log(EtcdTopology topology, params IEnumerable<string> members)
         => For(topology, "Get-EtcdLog", $"-Member {string.Join(", ", members.Select(Argument))}");
 
     /// <summary>
     /// Returns the command line that updates a stale topology. A topology without a file is referred to as <c>$topology</c>.
     /// </summary>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
-    public static string Refresh(EtcdTopology topology, string stagingPath)
-        => $"$topology = {RefreshPipeline(topology.Path, stagingPath)}";
+    public static CommandLine Refresh(EtcdTopology topology, string stagingPath)
+        => new CommandLine($"$topology = {RefreshPipeline(topology.Path, stagingPath)}").WithPaths(topology.Path, stagingPath);
 
     /// <summary>Like <see cref="Refresh"/>, but the command does not assign the result to <c>$topology</c>.</summary>
     /// <param name="topologyPath">The topology file; null for <c>$topology</c>.</param>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
-    public static string RefreshPipeline(string? topologyPath, string stagingPath)
-        => $"{(topologyPath is null ? "$topology" : $"Import-EtcdTopology {Quote(topologyPath)}")} | "
-            + $"Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}";
+    public static CommandLine RefreshPipeline(string? topologyPath, string stagingPath)
+        => new CommandLine(topologyPath is null ? "$topology" : $"Import-EtcdTopology {Quote(topologyPath)}")
+            .Append($"| Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}").WithPaths(topologyPath, stagingPath);
 
     /// <summary>Returns the command line that replaces a topology with an import from another host.</summary>
     /// <param name="host">The host, already quoted.</param>
-    public static string Import(EtcdTopology topology, string stagingPath, string host)
+    public static CommandLine Import(EtcdTopology topology, string stagingPath, string host)
     {
         string import = $"Import-EtcdCluster {host}{(topology.Name is { } name ? $" -Name {Argument(name)}" : "")} "
             + $"-StagingPath {Quote(stagingPath)}";
         bool hasOwnFile = topology.Path is not null && Path.GetDirectoryName(topology.Path) != stagingPath;
-        return hasOwnFile ? $"{import} | Export-EtcdTopology {Quote(topology.Path!)} -Force" : $"$topology = {import}";
+        return new CommandLine(hasOwnFile ? $"{import} | Export-EtcdTopology {Quote(topology.Path!)} -Force" : $"$topology = {import}")
+            .WithPaths(topology.Path, stagingPath);
     }
 
     /// <summary>Like <see cref="For"/>, and adds -StagingPath unless the staging folder is the default one.</summary>
-    public static string WithStaging(EtcdTopology topology, string stagingPath, string cmdlet, string arguments = "")
+    public static CommandLine WithStaging(EtcdTopology topology, string stagingPath, string cmdlet, string arguments = "")
     {
         bool isDefault = topology.Path is { } path && Path.Join(Path.GetDirectoryName(path), StagingName) == stagingPath;
-        return For(topology, cmdlet, (isDefault ? arguments : $"{arguments} -StagingPath {Quote(stagingPath)}").Trim());
+        return For(topology, cmdlet, arguments).Append(isDefault ? "" : $"-StagingPath {Quote(stagingPath)}").WithPaths(stagingPath);
     }
 
     /// <summary>Returns a text as an argument of a command. The text is quoted unless it is a plain name or an IPv4 address.</summary>

@@ -159,7 +159,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         if (claim is { IsUndisputed: true, Value: not null })
         {
             context.Events.Warning("The hosts have a backup schedule that the topology lacks, so no backup timer was installed or changed. "
-                + $"To confirm the schedule, run: {CommandText.Refresh(current, context.StagingPath)}");
+                + "To confirm the schedule, run:" + CommandText.Refresh(current, context.StagingPath));
         }
 
         return current;

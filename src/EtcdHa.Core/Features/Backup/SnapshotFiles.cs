@@ -39,7 +39,7 @@ internal static class SnapshotFiles
 
     /// <summary>Verifies files, and returns the undamaged snapshots. A file that is not a snapshot is ignored.</summary>
     /// <param name="warn">Receives a warning for each file that is unreadable, or is a damaged snapshot.</param>
-    public static List<SavedSnapshot> Read(IEnumerable<string> paths, Action<string> warn, CancellationToken cancellationToken)
+    public static List<SavedSnapshot> Read(IEnumerable<string> paths, Action<Message> warn, CancellationToken cancellationToken)
     {
         List<SavedSnapshot> usable = [];
         foreach (string path in paths)
@@ -51,7 +51,7 @@ internal static class SnapshotFiles
             }
             catch (EtcdStagingException e)
             {
-                warn($"{path} was skipped. {e.Message} {e.RecommendedAction}");
+                warn($"{path} was skipped. {e.Message} " + e.Advice);
                 continue;
             }
 

@@ -51,7 +51,7 @@ internal static class SnapshotVerifier
     /// <param name="warn">Receives a warning if some members, but fewer than half, have data that differs from the snapshot.</param>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>.</exception>
     public static async Task<EtcdSnapshot> CompareAsync(
-        IEtcdClusterClient health, ClusterView view, EtcdSnapshot snapshot, Action<string> warn, CancellationToken cancellationToken)
+        IEtcdClusterClient health, ClusterView view, EtcdSnapshot snapshot, Action<Message> warn, CancellationToken cancellationToken)
     {
         if (snapshot.DataHash is null)
         {

@@ -140,7 +140,7 @@ internal sealed class RenewalInspector(ClusterContext context)
             return;
         }
 
-        string refresh = CommandText.Refresh(context.Topology, context.StagingPath);
+        CommandLine refresh = CommandText.Refresh(context.Topology, context.StagingPath);
         bool isGenuine = CertificateDocument.ReadAll(ca.CertificatePem).Any(own => own is not null && found.WhyNotSignedBy(own) is null);
         if (model is null && isGenuine && found.CommonName != profile.CommonName)
         {
@@ -148,7 +148,7 @@ internal sealed class RenewalInspector(ClusterContext context)
         }
 
         context.Log.Warning($"{member}: the new {name} will not have {TerminalText.Line(dropped)}, which only the host's file has. "
-            + (isGenuine ? $"To keep that, confirm it with: {refresh}" : "The CA has not signed that file. See about_EtcdHa_BreakIn."));
+            + (isGenuine ? "To keep that, confirm it with:" + refresh : "The CA has not signed that file. See about_EtcdHa_BreakIn."));
     }
 
     private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
@@ -216,13 +217,14 @@ internal sealed class ApiServerHost(
         catch (EtcdHaException e)
         {
             // Only a warning, so that the caller can keep waiting and can still roll back its change.
-            log.Warning($"{HostName}: the kubelet could not be restarted. Run 'sudo systemctl restart kubelet' there. {e.Message}");
+            log.Warning(
+                ShellSteps.Step($"{HostName}: the kubelet could not be restarted. {e.Message} Run there:", "systemctl restart kubelet"));
         }
     }
 
     private void WarnNotVerified() => log.Warning(
         $"{HostName}: the API server is running, but its readiness could not be checked, because it rejects anonymous requests. "
-            + "To check its readiness, run 'kubectl get --raw /readyz' against this API server.");
+            + "To check its readiness, run this against that API server:" + ShellSteps.Command("kubectl get --raw /readyz"));
 
     public static Uri UrlOf(ApiServerManifest? manifest)
     {

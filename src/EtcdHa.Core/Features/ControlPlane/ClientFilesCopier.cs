@@ -68,7 +68,7 @@ internal static class ClientFilesCopier
         if (found.TryGetValue(Name, out PlacedCertificate? placed) && !client.Known.Contains(placed.Document?.Sha256)
             && placed.Supersedes(staged, stagedCa, topology, DateTimeOffset.UtcNow))
         {
-            string refresh = CommandText.Refresh(topology, client.StagingPath);
+            CommandLine refresh = CommandText.Refresh(topology, client.StagingPath);
             throw new EtcdClusterException(EtcdError.LocalStateStale, $"{session.HostName} has a newer {Name} certificate", refresh)
             {
                 Subject = session.HostName,

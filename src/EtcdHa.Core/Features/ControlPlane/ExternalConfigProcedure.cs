@@ -112,7 +112,6 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
 
         Context.Events.Warning(
             "kubeadm's ClusterConfiguration was not updated, because no host could read and write its ConfigMap. "
-            + $"If kubeadm manages this control plane, run 'kubectl edit {KubeadmConfigMap.Name}' "
-            + $"and set etcd.external.endpoints to: {Endpoints}");
+            + $"If kubeadm manages this control plane, set etcd.external.endpoints to {Endpoints}:" + KubeadmConfigMap.EditCommand);
     }
 }

@@ -13,6 +13,8 @@ namespace EtcdHa.Core.Features.ControlPlane;
 internal sealed class KubeadmConfigMap
 {
     public const string Name = "configmap kubeadm-config -n kube-system";
+
+    public static readonly CommandLine EditCommand = new($"kubectl edit {Name}", CommandShell.Posix);
     public const string Kubectl = "timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s";
 
     private const string Field = "ClusterConfiguration";

@@ -17,7 +17,7 @@ internal sealed record FoundMember(EtcdClusterMember Entry, EtcdMember Via, Obse
 /// <summary>The topology of an existing cluster, with the certificates for its staging folder.</summary>
 /// <param name="Hosts">The members' hosts that could be inspected.</param>
 internal sealed record ImportedCluster(
-    EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<string> Warnings, IReadOnlyList<ObservedHost> Hosts)
+    EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<Message> Warnings, IReadOnlyList<ObservedHost> Hosts)
 {
     /// <summary>The record for the staging folder, if the old topology was the only evidence of a later timeline; otherwise null.</summary>
     public ClusterRecord? Record { get; init; }
@@ -39,7 +39,7 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
 
     protected ClusterSurvey Survey => survey;
 
-    protected List<string> Warnings { get; } = [];
+    protected List<Message> Warnings { get; } = [];
 
     protected EtcdTopology Given => context.Topology;
 
@@ -132,8 +132,8 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
 
     protected EtcdClusterMember[] Named(IReadOnlyList<EtcdClusterMember> entries)
     {
-        Warnings.AddRange(entries.Where(e => e.Name.Length == 0)
-            .Select(e => $"Member {e.Id} at {e.PeerUrls[0]} was added but never started, so the topology does not list it."));
+        Warnings.AddRange([.. entries.Where(e => e.Name.Length == 0)
+            .Select(e => $"Member {e.Id} at {e.PeerUrls[0]} was added but never started, so the topology does not list it.")]);
         return [.. entries.Where(e => e.Name.Length > 0)];
     }
 

@@ -81,8 +81,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             topology = WithApiServers(WithoutFormerNodes(topology), members);
         }
 
-        Warnings.AddRange(members.Where(m => m.Host is null).Select(
-            m => $"The settings and certificates of member {m.Entry.Name} were not refreshed from its host. Reason: {Describe(m.Via)}."));
+        Warnings.AddRange([.. members.Where(m => m.Host is null).Select(
+            m => $"The settings and certificates of member {m.Entry.Name} were not refreshed from its host. Reason: {Describe(m.Via)}.")]);
         ObservedHost[] own = [.. hosts.Values.OrderBy(h => h.ClusterId is null)];
         return Result(TopologyRules.Validate(topology).Topology, certificates, own) with
         {
@@ -117,7 +117,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             (topology, certificates) = Apply(claims);
         }
 
-        Warnings.AddRange(claims.Warnings);
+        Warnings.AddRange([.. claims.Warnings]);
         return (topology, certificates, [.. claims.Questions.Except(confirmed)]);
 
         (EtcdTopology, ImportedCertificates) Apply(RefreshClaims pass)
@@ -175,8 +175,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
                let entry = EtcdClusterMember.At(member.Name, member.PeerUrl(Given))
                select new FoundMember(entry, member, HostByIdentity(entry, [listed[0].Entry, entry], witness.ClusterId!)),
         ];
-        Warnings.AddRange(kept.Select(member => $"{member.Via} is not in the member list, but was never removed, so the topology keeps it. "
-            + "Run Get-EtcdCluster for the next steps."));
+        Warnings.AddRange([.. kept.Select(member => $"{member.Via} is not in the member list, but was never removed, so the topology keeps it. "
+            + "Run Get-EtcdCluster for the next steps.")]);
         return kept;
 
         bool HasLeft(ObservedHost host) => timeline?.IsRestoredSince(host.ClusterId!) == true

@@ -17,7 +17,7 @@ internal static class EditImport
     /// <summary>Saves the edits in the topology file and in the staging folder, and generates the edited files again.</summary>
     /// <exception cref="EtcdStagingException"><c>StagedEditUnsupported</c>, <c>TopologyFileUnwritable</c>. Nothing was changed.</exception>
     /// <exception cref="EtcdTopologyException">An edited file is invalid, or makes the topology invalid.</exception>
-    public static EtcdTopology Run(EtcdTopology topology, string stagingPath, Action<string> warn)
+    public static EtcdTopology Run(EtcdTopology topology, string stagingPath, Action<Message> warn)
     {
         IReadOnlyList<StagedEdit> edits = StagedEdit.Find(topology, stagingPath);
         if (edits.Count == 0)
@@ -57,7 +57,7 @@ internal static class EditImport
         ? TopologyFiles.Load(edit.Path) with { Path = topology.Path }
         : throw Unsupported(edit, "the topology has also changed since this file was generated.");
 
-    private static Difference Read(EtcdTopology topology, StagedEdit edit, Action<string> warn)
+    private static Difference Read(EtcdTopology topology, StagedEdit edit, Action<Message> warn)
     {
         ValidatedTopology before = ReadText(topology, edit, edit.Original);
         ValidatedTopology after = ReadText(topology, edit, edit.Text.TrimStart('\uFEFF'));
@@ -214,7 +214,7 @@ internal static class EditImport
     }
 
     private static EtcdStagingException Unsupported(StagedEdit edit, string reason)
-        => new(EtcdError.StagedEditUnsupported, edit.Path, new TextBlock(reason));
+        => new(EtcdError.StagedEditUnsupported, edit.Path, (Message)reason);
 
     private sealed record Difference(StagedEdit Edit, EtcdTopology Before, EtcdTopology After)
     {

@@ -86,15 +86,15 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
                 members);
         }
 
-        Warnings.InsertRange(0, FirstTopology.WarningsAbout(topology, own));
+        Warnings.InsertRange(0, [.. FirstTopology.WarningsAbout(topology, own)]);
         return Result(
             topology, new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates)), own);
 
         HostClaim<ObservedHost, T>? MostCommon<T>(string setting, IEnumerable<ObservedHost> hosts, Func<ObservedHost, T> valueOf)
         {
             HostClaim<ObservedHost, T>? claim = MostHosts.Say(hosts, valueOf, members.Length);
-            Warnings.AddRange(claim?.Others.Select(
-                odd => $"The {setting} of {odd.EffectiveName} was not imported, because other hosts have another one.") ?? []);
+            Warnings.AddRange([.. claim?.Others.Select(
+                odd => $"The {setting} of {odd.EffectiveName} was not imported, because other hosts have another one.") ?? []]);
             return claim;
         }
     }
@@ -179,8 +179,9 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         if (keys is [{ } key] && key != uid)
         {
             Warnings.Add($"The data has the cluster UID {key}, but the hosts have no record of that cluster. EtcdHa treats them as a "
-                + "copy, with a UID of its own. If they are the original cluster after a restore by hand, run "
-                + $"Import-EtcdCluster -Refresh -SourceCluster {key} on the new topology before any other command.");
+                + "copy, with a UID of its own. If they are the original cluster after a restore by hand, run this on the new "
+                + "topology before any other command:"
+                + new CommandLine($"$topology = $topology | Import-EtcdCluster -Refresh -SourceCluster {CommandText.Argument(key)}"));
         }
 
         return uid;

@@ -20,7 +20,7 @@ internal static partial class FirstTopology
     /// <exception cref="EtcdTopologyException">The cluster has settings that a topology cannot express.</exception>
     public static EtcdTopology Of(
         EtcdTopology given, IReadOnlyList<FoundMember> members, ObservedHost start, string? kubernetesVersion, string? etcdVersion,
-        List<string> warnings)
+        List<Message> warnings)
     {
         ObservedHost[] found = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
         string serviceImage = ServiceImage(found, etcdVersion);
@@ -46,8 +46,8 @@ internal static partial class FirstTopology
             ExtraArgs = InConfiguredOrder(read.Topology.ExtraArgs, config),
             Members = [.. InConfiguredOrder(read.Topology, config).Select(Complete)],
         };
-        warnings.AddRange(Assumptions(topology, found, settings));
-        warnings.AddRange(read.Warnings);
+        warnings.AddRange([.. Assumptions(topology, found, settings)]);
+        warnings.AddRange([.. read.Warnings]);
         return topology;
 
         EtcdMember Complete(EtcdMember member)

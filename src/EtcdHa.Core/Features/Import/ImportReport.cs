@@ -49,7 +49,7 @@ internal static class ImportReport
 
     /// <summary>The outcome is what the refresh has done instead, as a sentence without its period.</summary>
     public static EtcdClusterException Unconfirmed(EtcdTopology topology, IEnumerable<RefreshQuestion> questions, string outcome)
-        => new(EtcdError.RefreshUnconfirmed, topology, outcome, new TextBlock(Describe(questions)));
+        => new(EtcdError.RefreshUnconfirmed, topology, outcome, (Message)Describe(questions));
 
     private static string Lines(IEnumerable<string> texts)
         => TerminalText.SetOff(string.Join('\n', texts.Select(text => TerminalText.Line(text, TerminalText.MaxSentence))));

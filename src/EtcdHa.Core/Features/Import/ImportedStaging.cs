@@ -20,7 +20,7 @@ internal sealed record ImportedCertificates(
 /// Creates or updates a staging folder with the files from the hosts. The members' private keys are not copied, and one in the folder is
 /// deleted if it no longer matches its certificate. An outdated CA key is renamed instead, because the folder may hold its only copy.
 /// </summary>
-internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<string> warn)
+internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<Message> warn)
 {
     private readonly StagingFiles _files = folder.Files;
 

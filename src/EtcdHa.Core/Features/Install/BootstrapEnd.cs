@@ -26,7 +26,7 @@ internal static class BootstrapEnd
         ClusterContext restarting = isInUse ? context : context with
         {
             Settings = context.Settings with { StabilityPeriod = TimeSpan.Zero, MayLoseQuorum = topology.Members.Count < 3 },
-            Events = context.Events with { Warning = context.Events.Verbose },
+            Events = context.Events with { Warning = text => context.Events.Verbose($"{text}") },
         };
         var failures = new HostFailures(restarting.Events);
         QuorumGuard guard = restarting.NewQuorumGuard();

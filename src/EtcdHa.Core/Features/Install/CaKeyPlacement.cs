@@ -20,7 +20,7 @@ internal static class CaKeyPlacement
         => Choose(topology, stagingPath, allFacts.Count(facts => IsNew(topology, facts.Member, facts.Etcd, HasCa(facts))));
 
     /// <summary>Chooses the host from the inspection of the cluster guard, which also covers the members that are not installed.</summary>
-    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, ClusterFacts facts, Action<string> warn)
+    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, ClusterFacts facts, Action<Message> warn)
     {
         EtcdTopology chosen = Choose(topology, stagingPath, facts.Hosts.Count(h => IsNew(topology, h.Member, h.Etcd, h.Ca is not null)));
         if (chosen.CaKeyHost is null && facts.Hosts.Count < topology.Members.Count)
@@ -35,7 +35,7 @@ internal static class CaKeyPlacement
 
     /// <summary>Writes caKeyHost to the topology file, unless the file already has that field.</summary>
     /// <param name="topology">The topology that the installation used and wrote into the staging folder.</param>
-    public static void Record(EtcdTopology topology, string stagingPath, Action<string> warn)
+    public static void Record(EtcdTopology topology, string stagingPath, Action<Message> warn)
     {
         if (topology is { CaKeyHost: { } host, Path: { } path } && LacksField(path, topology))
         {

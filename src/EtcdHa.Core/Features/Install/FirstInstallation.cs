@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>The message that ends the installation of a new cluster.</summary>
 internal static class FirstInstallation
 {
-    public static string NextSteps(
+    public static Message NextSteps(
         EtcdTopology topology, string stagingPath, bool isComplete, bool canBootstrap, IReadOnlyList<EtcdMember> notChecked)
     {
         var folder = new StagingFolder(stagingPath);
@@ -16,7 +16,7 @@ internal static class FirstInstallation
             (_, 0) => "has a quorum, but not all members are healthy",
             _ => $"has a quorum. Not checked: {string.Join(", ", notChecked)}",
         };
-        List<string> lines = [$"The new cluster {topology} {state}."];
+        List<Message> lines = [$"The new cluster {topology} {state}."];
         if (folder.Files.Exists(folder.CaKeyPath))
         {
             string copy = topology.Members.FirstOrDefault(topology.HoldsCaKey) is { } holder ? $", and on {holder}" : "";
@@ -36,12 +36,12 @@ internal static class FirstInstallation
             Add("Schedule backups", "Register-EtcdBackupSchedule", "");
         }
 
-        return string.Join('\n', lines.SelectMany(TerminalText.Wrap));
+        return Message.Join(lines);
 
         void Add(string step, string cmdlet, string arguments)
         {
             lines.Add($"  - {step}:");
-            lines.Add($"      {CommandText.WithStaging(topology, stagingPath, cmdlet, arguments)}");
+            lines.Add(CommandText.WithStaging(topology, stagingPath, cmdlet, arguments));
         }
     }
 }

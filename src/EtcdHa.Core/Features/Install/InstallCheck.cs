@@ -169,7 +169,7 @@ internal sealed record InstallCheck
         if (!AcceptsAlarms && rows.Any(IsOnlyFull))
         {
             context.Events.Warning("The cluster rejects writes, because the NOSPACE alarm is active. "
-                + $"For the next step, run: {CommandText.For(topology, "Get-EtcdCluster")}");
+                + "For the next step, run:" + CommandText.For(topology, "Get-EtcdCluster"));
         }
 
         if (rows.All(IsEnough))

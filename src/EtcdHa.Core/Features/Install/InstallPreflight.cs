@@ -101,7 +101,7 @@ internal static class InstallPreflight
             || r.Severity == EtcdCheckSeverity.Error || !request.Kept.ContainsKey(r.Member.Name))];
 
         // Problems that the installation fixes need no warning, because the plan shows those fixes.
-        foreach (string warning in Warnings(rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall)))
+        foreach (Message warning in Warnings(rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall)))
         {
             context.Events.Warning(warning);
         }
@@ -122,14 +122,14 @@ internal static class InstallPreflight
     }
 
     /// <summary>Returns one warning for each problem, which names all hosts that have it.</summary>
-    internal static IEnumerable<string> Warnings(IEnumerable<EtcdHostCheck> rows)
+    internal static IEnumerable<Message> Warnings(IEnumerable<EtcdHostCheck> rows)
     {
         foreach (IGrouping<string, EtcdHostCheck> same in rows.GroupBy(CauseOf))
         {
             // The longest time and the least free space are the worst.
             EtcdHostCheck worst = same.MaxBy(row => row.Value is TimeSpan time ? time.Duration().Ticks : -(row.Value as long?))!;
             string where = same.All(row => row.Finding == worst.Finding) ? "" : $" (measured on {worst.HostName})";
-            yield return $"{string.Join(", ", same.Select(row => row.HostName).Distinct())}: {Text(worst)}{where}. {worst.Remedy}";
+            yield return $"{string.Join(", ", same.Select(row => row.HostName).Distinct())}: {Text(worst)}{where}. " + worst.Advice;
         }
 
         // A measurement gives other numbers on each host.

@@ -90,12 +90,11 @@ internal static class KeptManifests
         string drift = ManifestDrift.Of(EtcdPod.Parse(manifest)!, EtcdPod.Parse(EtcdManifest.Write(context.Topology, member))!);
         if (drift.Length > 0)
         {
-            string consequence = isKept
-                ? "The differences are kept. To put them in the topology, run "
-                    + $"{CommandText.Refresh(context.Topology, context.StagingPath)}."
+            Message consequence = isKept
+                ? "The differences are kept. To put them in the topology, run:" + CommandText.Refresh(context.Topology, context.StagingPath)
                 : "The member cannot start with this manifest, so it gets the topology's.";
             context.Events.Warning(
-                $"{member}: the manifest on the host (-) differs from the topology (+). {consequence}\n{TerminalText.SetOff(drift)}");
+                $"{member}: the manifest on the host (-) differs from the topology (+).\n{TerminalText.SetOff(drift)}\n" + consequence);
             if (isKept)
             {
                 context.Events.Recommend(FollowUps.DiscardManifestEdits);

@@ -27,7 +27,7 @@ internal sealed class KubeletComponent : HostComponent
         if (KubeletCheck.OfVersion(kubelet.Version ?? "", facts.Target.Topology.KubernetesVersion) is
             { Severity: EtcdCheckSeverity.Warning, Value: not null } other)
         {
-            notes.Warnings.Add($"{facts.Target.HostName}: the kubelet's version is {other.Finding}. {other.Remedy}");
+            notes.Warnings.Add($"{facts.Target.HostName}: the kubelet's version is {other.Finding}. {other.Remedy.WithoutCommands}");
         }
 
         notes.Host = notes.Host with

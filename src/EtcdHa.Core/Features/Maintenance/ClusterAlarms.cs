@@ -105,7 +105,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         {
             string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
                 + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", quota unknown")));
-            string listUsage = Proposals.ListUsage(backupFolder: null).ToAction(context.Topology, context.StagingPath).Command;
+            CommandLine listUsage = Proposals.ListUsage(backupFolder: null).CommandLine(context.Topology, context.StagingPath);
             throw new EtcdClusterException(EtcdError.DatabaseQuotaExceeded, context.Topology, found, listUsage);
         }
     }

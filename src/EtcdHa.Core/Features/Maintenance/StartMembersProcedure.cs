@@ -75,13 +75,13 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         if (view.Quorum.HasQuorum != true)
         {
             Context.Events.Warning($"The manifest is in place on {names}, but the cluster has no quorum yet. "
-                + $"For the next step, run: {CommandText.For(Topology, "Get-EtcdCluster")}");
+                + "For the next step, run:" + CommandText.For(Topology, "Get-EtcdCluster"));
             return;
         }
 
         string why = await new UnhealthyReasons(Context.Hosts).OfAsync(
             Topology, unhealthy.Select(m => m.Health).OfType<EtcdEndpointHealth>(), cancellationToken);
-        string readLog = CommandText.Log(Topology, unhealthy.Select(m => m.Name));
+        CommandLine readLog = CommandText.Log(Topology, unhealthy.Select(m => m.Name));
         throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, names, Context.Settings.HealthTimeout.TotalSeconds, why, readLog);
     }
 }

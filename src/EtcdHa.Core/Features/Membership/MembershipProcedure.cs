@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Membership;
 
 /// <summary>A warning at the end of a membership change.</summary>
 /// <param name="FollowUp">Null if no command does the task.</param>
-internal sealed record RemainingTask(string Warning, FollowUp? FollowUp = null);
+internal sealed record RemainingTask(Message Warning, FollowUp? FollowUp = null);
 
 /// <summary>
 /// The phases that the procedures to add, remove, repair, rename and move a member share. <see cref="ClusterMembership"/> has their checks

@@ -53,7 +53,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
     private ProcedurePlan PlanRemovalOfDeadMember(RemoveMemberState state)
     {
         bool isStacked = Topology.ManagedBy == EtcdManager.Kubeadm;
-        string remaining = isStacked ? KubeadmInstructions.ForgetNodes([member]) : new SystemdInstructions(Context.Facts).Disable(member);
+        Message remaining = isStacked ? KubeadmInstructions.ForgetNodes([member]) : new SystemdInstructions(Context.Facts).Disable(member);
         return new($"Remove the dead member {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}",
         [
             RecordChange(new(MemberAction.Remove, member.Name)),
@@ -64,7 +64,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
                 IsPointOfNoReturn = true,
             }.When(state.Id is not null),
             state.Leaving.ClearHost("clear-host", isLeaving: true).When(isStacked),
-            .. Finish(state.Leaving, state.Desired, EtcdMembershipStatus.Removed, new RemainingTask($"{member} was removed. {remaining}")),
+            .. Finish(state.Leaving, state.Desired, EtcdMembershipStatus.Removed, new RemainingTask($"{member} was removed. " + remaining)),
         ]);
     }
 }

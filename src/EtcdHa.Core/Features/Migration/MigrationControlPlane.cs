@@ -1,5 +1,6 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
@@ -249,14 +250,14 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
         {
             throw MigrationErrors.Refused(
                 Combined, "kubeadm's ClusterConfiguration has etcd-servers in apiServer.extraArgs, which would override the new endpoints",
-                $"Run 'kubectl edit {KubeadmConfigMap.Name}', and remove that argument.");
+                "Remove that argument:" + KubeadmConfigMap.EditCommand);
         }
 
         string? text = _isUndo ? WithOldMembers(config) : WithNewMembers(config);
         return text ?? throw MigrationErrors.Refused(
             Combined, "the etcd section of kubeadm's ClusterConfiguration cannot be edited automatically",
-            $"Run 'kubectl edit {KubeadmConfigMap.Name}', and "
-            + (_isUndo ? "restore the previous etcd section." : $"set etcd.external.endpoints to {string.Join(", ", NewEndpoints)}."));
+            (_isUndo ? "Restore the previous etcd section:" : $"Set etcd.external.endpoints to {string.Join(", ", NewEndpoints)}:")
+                + KubeadmConfigMap.EditCommand);
     }
 
     private string? WithOldMembers(KubeadmConfigMap config)
@@ -274,7 +275,8 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
 
     private EtcdClusterException ConfigRefused(string verb) => MigrationErrors.Refused(
         Combined, $"kubeadm's ClusterConfiguration could not be {verb} on any control plane host",
-        $"Make sure that 'sudo kubectl --kubeconfig /etc/kubernetes/admin.conf get {KubeadmConfigMap.Name}' works on one of them.");
+        ShellSteps.Step(
+            "Make sure that this works on one of them:", $"kubectl --kubeconfig /etc/kubernetes/admin.conf get {KubeadmConfigMap.Name}"));
 
     /// <param name="Manifest">The manifest when the plan was made.</param>
     /// <param name="IsSwitched">Whether that manifest lists a new member.</param>

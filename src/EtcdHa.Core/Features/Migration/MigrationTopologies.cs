@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 
@@ -54,16 +55,17 @@ internal sealed record MigrationTopologies(EtcdTopology Combined, IReadOnlyList<
 
     /// <summary>Returns an error if etcd's member list cannot be explained by an interrupted migration; otherwise null.</summary>
     /// <param name="refresh">The command that updates the topology.</param>
-    public EtcdClusterException? Mismatch(EtcdQuorum cluster, string refresh)
+    public EtcdClusterException? Mismatch(EtcdQuorum cluster, CommandLine refresh)
     {
         EtcdQuorumMember?[] known = [.. Combined.Members.Select(m => MemberListRule.Find(cluster, m))];
         bool hasBegun = New.Any(m => MemberListRule.Find(cluster, m) is not null);
         if (cluster.Members.Except(known).FirstOrDefault() is { } other)
         {
+            EtcdMember healthy = Combined.Members.MaxBy(m => MemberListRule.Find(cluster, m)?.ServingState == EtcdServingState.Serving)!;
             return MigrationErrors.Refused(
                 Combined, $"its member {other.Name} ({string.Join(", ", other.PeerUrls)}) is in neither the topology nor -NewMember",
-                "If an earlier migration added this member, add it to -NewMember. If its host is gone, "
-                + $"run 'etcdctl member remove {other.Id}'. Otherwise, run: {refresh}");
+                "If an earlier migration added this member, add it to -NewMember. If its host is gone, remove it. "
+                + ShellSteps.RemoveMember(Combined, healthy, other.Id!) + "Otherwise, run:" + refresh);
         }
 
         string? difference = cluster.ClusterId != (Combined.ClusterId ?? cluster.ClusterId) ? $"the cluster ID is {cluster.ClusterId}"

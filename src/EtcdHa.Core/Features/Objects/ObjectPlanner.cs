@@ -105,7 +105,7 @@ internal sealed class ObjectPlanner
         [
             .. from problem in _problems
                group (problem.Cause, problem.Key) by problem.Id into same
-               select new EtcdClusterException(same.Key, new TextBlock(ObjectText.Problems(same))),
+               select new EtcdClusterException(same.Key, (Message)ObjectText.Problems(same)),
         ];
         return new(sorted, _outcomes, _present, refusals) { Unchecked = _unchecked };
     }

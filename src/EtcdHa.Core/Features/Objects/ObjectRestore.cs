@@ -37,7 +37,7 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         PlannedEarlier = state.PlannedEarlier.Select(item => item.Key).ToHashSet(),
     };
 
-    private string StatusCommand => CommandText.WithStaging(context.Topology, context.StagingPath, "Get-EtcdCluster");
+    private CommandLine StatusCommand => CommandText.WithStaging(context.Topology, context.StagingPath, "Get-EtcdCluster");
 
     public Task StopAsync(string snapshotPath)
     {
@@ -58,7 +58,7 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         if (Writer.MissingDependents() is [_, ..] missing)
         {
             string problems = ObjectText.Problems(missing.Select(key => (Writer.OutcomeOf(key.Text).Reason, (ObjectKey?)key)));
-            throw new EtcdClusterException(EtcdError.ObjectNotRestored, new TextBlock(problems)) { Subject = context.Topology };
+            throw new EtcdClusterException(EtcdError.ObjectNotRestored, (Message)problems) { Subject = context.Topology };
         }
 
         await Controllers.StartAsync();
@@ -116,8 +116,8 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         }
 
         // A script does not see the plan, so the gaps are repeated.
-        string?[] warnings = [.. state.Gaps, _rewriter.Warning(Writer.MayExist), StoppedWarning()];
-        foreach (string warning in warnings.OfType<string>())
+        Message?[] warnings = [.. state.Gaps, _rewriter.Warning(Writer.MayExist), StoppedWarning()];
+        foreach (Message warning in warnings.OfType<Message>())
         {
             context.Events.Warning(warning);
         }
@@ -125,13 +125,13 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         return Task.CompletedTask;
     }
 
-    private string? StoppedWarning()
+    private Message? StoppedWarning()
     {
         string missing = ObjectText.List(state.LeftByOther.Concat(Writer.MissingDependents()));
         string reason = missing.Length > 0 ? $"It stays stopped until these objects are restored: {missing}." : "Its start has failed.";
         return !Controllers.MayBeStopped ? null
             : $"kube-controller-manager is stopped, so Kubernetes creates no Pods. {reason} "
-                + $"To resume or abandon the restore, run: {StatusCommand}";
+                + "To resume or abandon the restore, run:" + StatusCommand;
     }
 
     private Task<string?> ReadBackAsync(StoredObject item, long revision, CancellationToken cancellationToken)

@@ -48,7 +48,7 @@ internal sealed class ObjectRewriter(
     }
 
     /// <summary>Names the restored objects that were not rewritten, with the commands that do so; null if there are none.</summary>
-    public string? Warning(Func<ObjectKey, bool> isRestored)
+    public Message? Warning(Func<ObjectKey, bool> isRestored)
     {
         StoredObject[] left = [.. objects.Where(item => isRestored(item.Key) && !_done.Contains(item.Key))];
         if (left.Length == 0)

@@ -95,7 +95,7 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
     }
 
     /// <summary>Returns the warnings for all snapshots that have been compared.</summary>
-    public IEnumerable<string> Warnings()
+    public IEnumerable<Message> Warnings()
     {
         if (_unreadableVolumes.Count > 0)
         {
@@ -115,10 +115,11 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
         {
             string topology = context.Topology.Path is { } file ? CommandText.Quote(file) : "$topology";
             string compare = $"Compare-EtcdSnapshot -Topology {topology} {ObjectPattern.Arguments(filter.Patterns)}".TrimEnd();
+            string folder = Path.GetDirectoryName(path)!;
             yield return (_hasLostObject ? "" : "The snapshot has no deleted object that matches and needs a restore. ")
-                + "If the snapshot is from after the deletion, list the backups that have the objects, and choose one:\n"
-                + $"Get-EtcdBackup {CommandText.Quote(Path.GetDirectoryName(path)!)} | {compare} | "
-                + "Where-Object Change -in Deleted, Replaced";
+                + "If the snapshot is from after the deletion, list the backups that have the objects, and choose one:"
+                + new CommandLine($"Get-EtcdBackup {CommandText.Quote(folder)} | {compare} | Where-Object Change -in Deleted, Replaced")
+                    .WithPaths(folder, context.Topology.Path);
         }
     }
 

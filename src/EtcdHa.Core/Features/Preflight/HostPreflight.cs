@@ -75,7 +75,7 @@ internal static class HostPreflight
         Target = result.Target,
         Severity = result.Severity,
         Finding = result.Finding,
-        Remedy = ShellSteps.Step(result.Remedy, result.Commands),
+        Advice = ShellSteps.Step(result.Remedy, result.Commands),
         Value = result.Value,
         IsFixedByInstall = result.IsFixedByInstall,
         ErrorId = result.ErrorId,

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Restore;
 /// </summary>
 /// <param name="ClusterName">The name that the operator typed.</param>
 /// <param name="CommandFor">Returns the operator's command with a snapshot file instead of the folder.</param>
-internal sealed record BackupChoice(string ClusterName, Func<string, string> CommandFor)
+internal sealed record BackupChoice(string ClusterName, Func<string, CommandLine> CommandFor)
 {
     /// <summary>The cluster's UID, or the value of -SourceCluster; null if only its name is known.</summary>
     public string? Uid { get; init; }
@@ -56,7 +56,7 @@ internal sealed record BackupChoice(string ClusterName, Func<string, string> Com
 
         IEnumerable<EtcdBackup> choices = best.Length > 0 ? best : backups.DistinctBy(backup => KnownRevision.Of(backup).Timeline?.Name);
         throw new EtcdStagingException(
-            EtcdError.RestoreTimelineAmbiguous, folder, ClusterName, new TextBlock(string.Concat(choices.Select(Choice))));
+            EtcdError.RestoreTimelineAmbiguous, folder, ClusterName, Message.Join(choices.Select(Choice)));
 
         EtcdBackup? BestOf(Timeline timeline)
         {
@@ -86,7 +86,7 @@ internal sealed record BackupChoice(string ClusterName, Func<string, string> Com
         };
     }
 
-    private string Choice(EtcdBackup backup)
+    private Message Choice(EtcdBackup backup)
     {
         string origin = KnownRevision.Of(backup).Timeline?.Origin switch
         {
@@ -94,6 +94,6 @@ internal sealed record BackupChoice(string ClusterName, Func<string, string> Com
             TimelineOrigin.Break => "After the cluster went back in time or started empty",
             _ => "The original cluster",
         };
-        return $"\n  - {origin}: {BackupFindings.Describe(backup)}.\n      {CommandFor(backup.Path)}";
+        return $"  - {origin}: {BackupFindings.Describe(backup)}." + CommandFor(backup.Path);
     }
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 
@@ -38,16 +39,16 @@ internal sealed class ExternalControllers(ClusterContext context)
     };
 
     /// <summary>The sentences about what the operator still has to restart.</summary>
-    public string Advice
+    public Message Advice
     {
         get
         {
             string hosts = string.Join(", ", _restarted.Select(host => host.HostName));
             string where = hosts.Length == 0 ? "On each"
                 : $"The controller manager and the scheduler were restarted on {hosts}. On any other";
-            return $"The other Kubernetes components also cache data from before the restore. {where} control plane host, run "
-                + "'sudo kill $(pidof kube-controller-manager kube-scheduler)'; the kubelet starts them again. Then run 'sudo systemctl "
-                + "restart kubelet' on every node, and restart operators and other controllers with 'kubectl rollout restart'.";
+            return "The other Kubernetes components also cache data from before the restore. "
+                + ShellSteps.Step($"{where} control plane host, run:", "kill $(pidof kube-controller-manager kube-scheduler)")
+                + ShellSteps.Step("Restart the Pods of operators and other controllers. On every node, run:", "systemctl restart kubelet");
         }
     }
 

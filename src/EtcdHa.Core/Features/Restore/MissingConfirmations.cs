@@ -53,7 +53,7 @@ internal static class MissingConfirmations
 
         if (missing.Count > 0)
         {
-            refusals[0].RecommendedAction += Text(missing, left);
+            refusals[0].Advice += Text(missing, left);
         }
     }
 

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 
@@ -55,7 +56,7 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
         {
             string state = $"etcd at {AddressesOf(running)} has {(first.Quorum is null ? "its data" : "a quorum")}";
             throw new EtcdClusterException(
-                EtcdError.RestoreOriginalRunning, topology, state, new TextBlock(Remedy(topology, stagingPath, running)))
+                EtcdError.RestoreOriginalRunning, topology, state, Remedy(topology, stagingPath, running))
             {
                 Subject = topology,
             };
@@ -76,21 +77,22 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
 
     private static string AddressesOf(IEnumerable<OldHost> hosts) => string.Join(", ", hosts.Select(host => host.Address));
 
-    private string Remedy(EtcdTopology topology, string stagingPath, OldHost[] running)
+    private Message Remedy(EtcdTopology topology, string stagingPath, OldHost[] running)
     {
-        string import = running[0].Peer.Member is not null ? ""
-            : topology.IsMemberListGuessed ? CommandText.Import(topology, stagingPath, CommandText.Argument(running[0].Address))
-            : $"Import-EtcdCluster {CommandText.Argument(running[0].Address)} -StagingPath ./survivors | Get-EtcdCluster";
-        string replace = $"To give up that data, run 'sudo {StopCommand}' on {AddressesOf(running)}, and then run the restore again "
-            + "with these addresses in -LostMember.";
-        if (import.Length == 0)
+        Message replace = ShellSteps.Step($"To give up that data, run on {AddressesOf(running)}:", StopCommand)
+            + "Then run the restore again with these addresses in -LostMember.";
+        if (running[0].Peer.Member is not null)
         {
-            return $"{Alternatives} {replace}";
+            return $"{Alternatives} " + replace;
         }
 
+        string address = CommandText.Argument(running[0].Address);
+        CommandLine import = topology.IsMemberListGuessed
+            ? CommandText.Import(topology, stagingPath, address)
+            : new($"Import-EtcdCluster {address} -StagingPath ./survivors | Get-EtcdCluster");
         return running[0].Quorum is null
-            ? $"That data may be newer than the source. To use it, run: {import}\n{replace}"
+            ? "That data may be newer than the source. To use it, run:" + import + replace
             : "The cluster needs no restore: Repair-EtcdMember copies its data to a broken member. Import the cluster from there, "
-                + $"and follow the steps of Get-EtcdCluster: {import}";
+                + "and follow the steps of Get-EtcdCluster:" + import;
     }
 }

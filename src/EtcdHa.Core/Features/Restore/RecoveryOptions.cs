@@ -40,9 +40,9 @@ internal static class RecoveryOptions
                 "" when stopsEmptyVoter => EtcdRecoveryMethod.Stop,
                 _ => EtcdRecoveryMethod.Start,
             },
-            Description = action.Description,
+            Instructions = action.Instructions,
             DataLoss = action.DataLoss,
-            Command = action.Command,
+            CommandLine = action.CommandLine,
         };
         object? path = action.Parameters.GetValueOrDefault(RestoreAdvice.BackupPath);
         if (facts.Snapshots.FirstOrDefault(s => s.Content.Path.Equals(path)) is not var (snapshot, backup))

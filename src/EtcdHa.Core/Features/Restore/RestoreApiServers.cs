@@ -50,7 +50,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     ];
 
     /// <summary>The message about the Kubernetes components that the operator still has to restart.</summary>
-    public string Advice => "etcd was restored. "
+    public Message Advice => "etcd was restored. "
         + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
             : HasFailed ? "No API server has been restarted successfully. "
             : "No API server was restarted. Restart all API servers now. ")

@@ -14,7 +14,7 @@ internal static class RestoreTopology
 
     /// <summary>Reads the topology that was saved with a snapshot. SSH files that this workstation lacks are left out.</summary>
     /// <exception cref="EtcdTopologyException"><c>RestoreTopologyRequired</c>: no topology was saved.</exception>
-    public static EtcdTopology SavedWith(string snapshotPath, Action<string> warn)
+    public static EtcdTopology SavedWith(string snapshotPath, Action<Message> warn)
     {
         EtcdTopology saved = new BackupFiles(snapshotPath).ReadTopology()
             ?? throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, snapshotPath, "no topology was saved with it");

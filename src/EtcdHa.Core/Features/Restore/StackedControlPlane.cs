@@ -33,16 +33,16 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     }.When(state.IsStacked);
 
     /// <summary>The message about what the operator still has to do in Kubernetes.</summary>
-    public string Advice
+    public Message Advice
     {
         get
         {
-            const string Restored = "etcd was restored. The kubelets and controllers cache data from before the restore. Run 'sudo "
-                + "systemctl restart kubelet' on every worker node, and restart operators and other controllers with 'kubectl rollout "
-                + "restart'.";
+            Message restored = "etcd was restored. The kubelets and controllers cache data from before the restore. "
+                + ShellSteps.Step(
+                    "Restart the Pods of operators and other controllers. On every worker node, run:", "systemctl restart kubelet");
             const string OldQuorum = "Keep the lost nodes away from the network until they are reset. Together, they could run the old "
                 + "cluster again.";
-            return state.Dropped.Count == 0 ? Restored : $"{Restored}\n{OldQuorum}\n{KubeadmInstructions.ForgetNodes(state.Dropped)}";
+            return state.Dropped.Count == 0 ? restored : Message.Join(restored, OldQuorum, KubeadmInstructions.ForgetNodes(state.Dropped));
         }
     }
 

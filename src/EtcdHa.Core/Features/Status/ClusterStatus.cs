@@ -35,7 +35,7 @@ internal static class ClusterStatus
             Findings = findings,
             NextSteps = [.. ClusterDiagnosis.NextSteps(findings)],
             Problems = Describe(findings.Where(f => f.IsProblem)),
-            Notes = Describe(findings.Where(f => !f.IsProblem).Select(WithAction)),
+            Notes = Describe(findings.Where(f => !f.IsProblem)),
             Time = facts.Now,
 
             // A caller may keep the status of thousands of clusters, and no view needs the hosts' raw answers.
@@ -43,14 +43,5 @@ internal static class ClusterStatus
         };
     }
 
-    // Only problems have next steps, so a note shows its action itself.
-    private static EtcdFinding WithAction(EtcdFinding note)
-        => note.Actions is [var action, ..] ? note with { Evidence = $"{note.Evidence}. {StatusSummary.Line(action)}" } : note;
-
-    // Members that have the same evidence share one text.
-    private static string[] Describe(IEnumerable<EtcdFinding> findings) =>
-    [
-        .. findings.GroupBy(f => f.Evidence).Select(
-            same => same.First().Member is null ? same.Key : $"{string.Join(", ", same.Select(f => f.Member))}: {same.Key}"),
-    ];
+    private static string[] Describe(IEnumerable<EtcdFinding> findings) => [.. StatusSummary.Describe(findings).Select(StatusSummary.Line)];
 }

@@ -30,21 +30,21 @@ internal static class ErrorAdvice
         ];
         if (steps.Length > 0)
         {
-            error.RecommendedAction = string.Join('\n', [error.RecommendedAction, "Next steps:", .. StatusSummary.Steps(steps)]);
+            error.Advice = Message.Join([error.Advice, "Next steps:", .. StatusSummary.Steps(steps)]);
         }
     }
 
     /// <summary>Returns the text that lists the commands to which a cmdlet's warnings lead; null if none of them would help.</summary>
-    public static string? AfterWarnings(IEnumerable<FollowUp> followUps, ClusterFacts facts)
+    public static Message? AfterWarnings(IEnumerable<FollowUp> followUps, ClusterFacts facts)
     {
         var advice = new Advice(facts);
         Proposal[] proposals = [.. followUps.Select(followUp => followUp(advice.Commands)).Where(proposal => proposal.Helps)];
-        List<string> lines = [.. StatusSummary.Steps(advice.Actions(proposals))];
+        List<Message> lines = [.. StatusSummary.Steps(advice.Actions(proposals))];
         if (proposals.Any(proposal => proposal.Condition == EtcdActionCondition.None && !advice.IsAllowed(proposal)))
         {
             lines.Add("  - A task remains that the cluster's state does not allow yet. Run Get-EtcdCluster -Detailed for the next steps.");
         }
 
-        return lines.Count == 0 ? null : string.Join('\n', ["Next steps:", .. lines]);
+        return lines.Count == 0 ? null : Message.Join(["Next steps:", .. lines]);
     }
 }

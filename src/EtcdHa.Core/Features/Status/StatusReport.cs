@@ -130,7 +130,8 @@ internal static class StatusReport
             $"ETCD {verdict} - {text.Replace('|', '/')} | {string.Join(' ', figures)}",
             .. clusters.Where(s => clusters.Length > 1 && s.State != EtcdClusterState.Ok).Select(s => Sentence(s).Replace('|', '/')),
             .. clusters.SelectMany(
-                s => s.NextSteps.Take(1), (s, step) => $"Next step for {s.Cluster}: {StatusSummary.Line(step)}".Replace('|', '/')),
+                s => s.NextSteps.Take(1),
+                (s, step) => $"Next step for {s.Cluster}: {StatusSummary.Line(StatusSummary.Step(step))}".Replace('|', '/')),
             .. Notes(clusters).Select(note => note.Replace('|', '/')),
         ];
     }

@@ -7,29 +7,31 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Writes the status of one cluster for an operator. This is the default view of Get-EtcdCluster.</summary>
 internal static class StatusSummary
 {
-    /// <summary>Long lines are not wrapped.</summary>
-    public static IReadOnlyList<string> Of(EtcdClusterStatus cluster) =>
+    public static Message Of(EtcdClusterStatus cluster) => Message.Join(
     [
         $"{cluster.Cluster}: {cluster.State}. {Quorum(cluster.Quorum)}",
         "",
         .. Columns([["Member", "Address", "Health", "Role", "Version"], .. Members(cluster.Quorum)]),
-        .. Section(null, Columns([.. Facts(cluster)])),
-        .. Section("Problems", cluster.Problems.Select(problem => $"  ! {problem}")),
-        .. Section("Advisories", cluster.Advisories.Select(advisory => $"  ! {advisory}")),
-        .. Section("Notes", cluster.Notes.SelectMany(note => Note(note, cluster.Findings))),
+        .. Section(null, [.. Columns([.. Facts(cluster)])]),
+        .. Section("Problems", [.. cluster.Problems.Select(problem => $"  ! {problem}")]),
+        .. Section("Advisories", [.. cluster.Advisories.Select(advisory => $"  ! {advisory}")]),
+        .. Section("Notes", [.. Describe(cluster.Findings.Where(finding => !finding.IsProblem)).Select(note => note.AsItem())]),
         .. Section("Next steps", [.. Steps(cluster.NextSteps), .. Runbook(cluster.Findings)]),
-    ];
+    ]);
 
-    public static IEnumerable<string> Steps(IEnumerable<EtcdAction> actions) => actions.SelectMany(action => (string?[])
-    [
-        $"  - {WithDataLoss(action)}",
-        .. action.Description.Split('\n').Skip(1).Select(line => line.StartsWith(' ') ? line : $"    {line}"),
-        action.Command.Length > 0 ? $"      {action.Command}" : null,
-    ]).OfType<string>();
+    /// <summary>Members that have the same evidence share one text. Only problems have next steps, so a note has its own action.</summary>
+    public static IEnumerable<Message> Describe(IEnumerable<EtcdFinding> findings) =>
+        from finding in findings
+        let action = finding is { IsProblem: false, Actions: [var first, ..] } ? ". " + Step(first) : Message.Empty
+        group finding.Member by finding.Evidence + action into same
+        select same.First() is null ? same.Key : $"{string.Join(", ", same)}: " + same.Key;
 
-    public static string Line(EtcdAction action)
-        => string.Join(' ', [WithDataLoss(action), .. action.Description.Split('\n').Skip(1).Select(line => line.Trim()), action.Command])
-            .TrimEnd();
+    public static IEnumerable<Message> Steps(IEnumerable<EtcdAction> actions) => actions.Select(action => Step(action).AsItem());
+
+    public static Message Step(EtcdAction action) => WithDataLoss(action) + (action.CommandLine ?? Message.Empty);
+
+    /// <summary>Returns a message as one line, for a monitoring system.</summary>
+    public static string Line(Message message) => string.Join(' ', message.ToString().Split('\n').Select(line => line.Trim()));
 
     public static string Voters(EtcdQuorum quorum)
         => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} {(quorum.HasQuorum is null ? "known to be healthy" : "healthy")}, "
@@ -39,22 +41,13 @@ internal static class StatusSummary
         => $"{Voters(quorum)}."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
 
-    // The command at the end of a note gets its own line, so that it can be pasted.
-    private static string[] Note(string note, IEnumerable<EtcdFinding> findings)
+    // The loss comes before any command.
+    private static Message WithDataLoss(EtcdAction action) => action switch
     {
-        string? command = findings.SelectMany(finding => finding.Actions).Select(action => action.Command)
-            .FirstOrDefault(text => text.Length > 0 && note.EndsWith($" {text}", StringComparison.Ordinal));
-        return command is null ? [$"  - {note}"] : [$"  - {note[..^command.Length].TrimEnd()}", $"      {command}"];
-    }
-
-    private static string WithDataLoss(EtcdAction action)
-    {
-        string loss = action.DataLoss.Length > 0 ? $"You lose {action.DataLoss}." : "";
-        string[] lines = action.Description.Split('\n');
-
-        // The first of several lines introduces shell commands.
-        return (lines.Length > 1 ? $"{loss} {lines[0]}" : $"{lines[0]} {loss}").Trim();
-    }
+        { DataLoss: "" } => action.Instructions,
+        { Instructions.HasCommands: true } => $"You lose {action.DataLoss}. " + action.Instructions,
+        _ => action.Instructions + $" You lose {action.DataLoss}.",
+    };
 
     private static IEnumerable<string[]> Members(EtcdQuorum quorum) =>
     [
@@ -123,9 +116,8 @@ internal static class StatusSummary
     private static IEnumerable<string> Runbook(IEnumerable<EtcdFinding> findings)
         => findings.Where(f => f is { IsProblem: true, Actions.Count: > 0 }).Take(1).Select(f => $"  Runbook: Get-Help {f.Runbook}");
 
-    private static string[] Section(string? heading, IEnumerable<string> content)
+    private static Message[] Section(string? heading, Message[] lines)
     {
-        string[] lines = [.. content];
         if (lines.Length == 0)
         {
             return [];

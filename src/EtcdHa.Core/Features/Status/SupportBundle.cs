@@ -41,7 +41,7 @@ internal sealed class SupportBundle(EtcdClusterStatus status)
 
     public byte[] ToZip()
     {
-        _files["status.txt"] = Lines(StatusSummary.Of(status));
+        _files["status.txt"] = Lines([StatusSummary.Of(status).ToString()]);
         _files["status.json"] = StatusReport.For(EtcdStatusFormat.Json, [status]).Text + "\n";
         _files["report.html"] = StatusReport.For(EtcdStatusFormat.Html, [status]).Text + "\n";
         AddWorkstationJournal();
@@ -74,7 +74,7 @@ internal sealed class SupportBundle(EtcdClusterStatus status)
     private async Task AddHostAsync(HostSession session, EtcdMember member, CancellationToken cancellationToken)
     {
         string folder = $"members/{member.Name}/";
-        var logs = new MemberLogs(status.Topology, member, new(EntriesPerLog), _omissions.Enqueue);
+        var logs = new MemberLogs(status.Topology, member, new(EntriesPerLog), text => _omissions.Enqueue($"{text}"));
         foreach (IGrouping<EtcdLogSource, EtcdLogEntry> log in (await logs.ReadAsync(session, cancellationToken)).GroupBy(e => e.Source))
         {
             _files[folder + (log.Key == EtcdLogSource.Etcd ? "etcd.log" : "kubelet.log")] = Lines(log.Select(Line));

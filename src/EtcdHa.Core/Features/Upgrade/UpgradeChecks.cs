@@ -184,7 +184,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
             }
             catch (EtcdClusterException e)
             {
-                return Row(kind, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
+                return Row(kind, e.Message, EtcdCheckSeverity.Error, e.Advice.WithoutCommands);
             }
         }
     }
@@ -205,7 +205,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         }
         catch (EtcdTopologyException e)
         {
-            return Row(UpgradeCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
+            return Row(UpgradeCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.Advice.WithoutCommands);
         }
 
         return renamed.Length == 0 ? Row(UpgradeCheckKind.Arguments, "the new etcd supports all extra arguments")
@@ -276,7 +276,7 @@ internal sealed class UpgradeChecks(ClusterUpgrade upgrade, ClusterView view, Et
         return found.Length == 0 ? Row(UpgradeCheckKind.DiskSpace, "all hosts have enough free space")
             : Row(
                 UpgradeCheckKind.DiskSpace, string.Join("; ", found.Select(f => $"{f.Member}: {f.Result.Finding}")),
-                found.Max(f => f.Result.Severity), found.MaxBy(f => f.Result.Severity).Result.Remedy);
+                found.Max(f => f.Result.Severity), found.MaxBy(f => f.Result.Severity).Result.Remedy.WithoutCommands);
     }
 
     private static UpgradeCheck Row(

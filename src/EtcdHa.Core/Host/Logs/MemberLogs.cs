@@ -23,7 +23,7 @@ internal sealed record LogRequest(int Tail)
 }
 
 /// <summary>Reads the logs of etcd and the kubelet on one member's host. It needs neither etcd nor a certificate.</summary>
-internal sealed class MemberLogs(EtcdTopology topology, EtcdMember member, LogRequest request, Action<string> warn)
+internal sealed class MemberLogs(EtcdTopology topology, EtcdMember member, LogRequest request, Action<Message> warn)
 {
     public const int BytesPerPoll = 1 << 20;
 

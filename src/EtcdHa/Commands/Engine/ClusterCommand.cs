@@ -181,11 +181,12 @@ public abstract class ClusterCommand : MemberCommand
     {
         foreach (ClusterWork cluster in _unfinished.Values)
         {
-            string status = CommandText.WithStaging(cluster.Topology, cluster.StagingPath, "Get-EtcdCluster");
+            CommandLine status = CommandText.WithStaging(cluster.Topology, cluster.StagingPath, "Get-EtcdCluster");
             string phase = cluster.LastPhase is { } last ? $" The last phase that had begun was: {last}." : "";
-            Host.Warn(TerminalText.Sanitize(
+            Host.Warn(
                 $"{MyInvocation.MyCommand.Name} was interrupted on {cluster.Topology}.{phase} To resume, run the same command again. "
-                + $"To see the state of the cluster, run {status}"));
+                + "To see the state of the cluster, run:" + status,
+                this.CurrentFolder());
         }
     }
 

@@ -218,7 +218,7 @@ public abstract class MemberCommand : AsyncCmdlet
         catch (EtcdHaException e)
         {
             // This host's SSH settings are invalid. Continue with the other hosts.
-            WriteError(ErrorRecords.From(e, work.Member, work.Member.Name));
+            this.Report(ErrorRecords.From(e, work.Member, work.Member.Name));
             return;
         }
 

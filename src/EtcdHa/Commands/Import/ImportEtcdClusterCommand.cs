@@ -260,9 +260,9 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         EtcdTopology topology = Refresh ? found.Topology : TopologyStore.WithStagedUnlessGuessed(found.Topology, staging);
         topology = topology with { Name = Name ?? topology.Name };
         StagedEdit.Refuse(Refresh ? cluster.Topology : topology, staging);
-        foreach (string warning in found.Warnings)
+        foreach (Message warning in found.Warnings)
         {
-            pipeline.WriteWarning(TerminalText.Line(warning, TerminalText.MaxSentence));
+            pipeline.WriteWarning(warning.HasCommands ? warning : TerminalText.Line($"{warning}", TerminalText.MaxSentence));
         }
 
         if ((Refresh ? ImportReport.Changes(cluster.Topology, found, new(staging)) : ImportReport.Grants(topology, found.Certificates))

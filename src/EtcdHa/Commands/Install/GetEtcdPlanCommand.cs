@@ -63,7 +63,11 @@ public sealed class GetEtcdPlanCommand : ClusterCommand
         ClusterContext context = cluster.Context.With(plan.Topology) with
         {
             Settings = cluster.Context.Settings with { IsDryRun = true },
-            Events = cluster.Events with { Warning = warnings.Add, HostFailed = (_, error) => warnings.Add(error.Message) },
+            Events = cluster.Events with
+            {
+                Warning = text => warnings.Add(text.HasCommands ? $"{text.Lines[0].Prose} see Test-EtcdHost." : text.ToString()),
+                HostFailed = (_, error) => warnings.Add(error.Message),
+            },
         };
         if (!plan.IsEmpty && InstallPreflight.Of(context, planned.Request, anyData: false, planned.Facts) is { } preflight)
         {

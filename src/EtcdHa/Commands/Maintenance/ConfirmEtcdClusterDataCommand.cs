@@ -70,7 +70,8 @@ public sealed class ConfirmEtcdClusterDataCommand : ProcedureCommand
     {
         string[] paths = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
         _backups = [.. _backups.UnionBy(paths.SelectMany(BackupFiles.FindIn), backup => backup.Path)];
-        _snapshots = [.. _snapshots, .. SnapshotFiles.Read(SnapshotFiles.OthersIn(paths, _backups), WriteVerbose, CancellationToken.None)];
+        IEnumerable<string> others = SnapshotFiles.OthersIn(paths, _backups);
+        _snapshots = [.. _snapshots, .. SnapshotFiles.Read(others, text => WriteVerbose($"{text}"), CancellationToken.None)];
     }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)

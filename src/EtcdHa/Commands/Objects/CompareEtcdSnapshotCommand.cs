@@ -95,7 +95,7 @@ public sealed class CompareEtcdSnapshotCommand : ClusterCommand
             cluster.Pipeline.WriteObjects(await comparison.RunAsync(file, cancellationToken));
         }
 
-        foreach (string warning in comparison.Warnings())
+        foreach (Message warning in comparison.Warnings())
         {
             cluster.Pipeline.WriteWarning(warning);
         }

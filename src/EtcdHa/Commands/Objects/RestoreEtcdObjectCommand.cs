@@ -57,7 +57,7 @@ namespace EtcdHa.Commands;
 public sealed class RestoreEtcdObjectCommand : ClusterCommand
 {
     private readonly List<EtcdObjectDifference> _objects = [];
-    private readonly ConcurrentQueue<string> _warningsAfterStop = [];
+    private readonly ConcurrentQueue<Message> _warningsAfterStop = [];
     private string _snapshotPath = "";
     private ClusterWork? _cluster;
 
@@ -172,7 +172,7 @@ public sealed class RestoreEtcdObjectCommand : ClusterCommand
             cluster.Pipeline.WriteObject(result);
         }
 
-        void Warn(string text)
+        void Warn(Message text)
         {
             if (IsInterrupted)
             {
@@ -188,7 +188,7 @@ public sealed class RestoreEtcdObjectCommand : ClusterCommand
         {
             if (rows.Count > 0)
             {
-                var problems = new TextBlock(ObjectText.Problems(rows.Select(row => (row.Reason, ObjectKey.Parse(row.Key)))));
+                Message problems = ObjectText.Problems(rows.Select(row => (row.Reason, ObjectKey.Parse(row.Key))));
                 cluster.Pipeline.WriteError(ErrorRecords.From(new EtcdClusterException(id, problems) { Subject = rows.ToArray() }, null));
             }
         }
@@ -197,9 +197,9 @@ public sealed class RestoreEtcdObjectCommand : ClusterCommand
     private protected override void ReportInterruption()
     {
         base.ReportInterruption();
-        foreach (string warning in _warningsAfterStop)
+        foreach (Message warning in _warningsAfterStop)
         {
-            Host.Warn(TerminalText.Sanitize(warning));
+            Host.Warn(warning, this.CurrentFolder());
         }
     }
 }

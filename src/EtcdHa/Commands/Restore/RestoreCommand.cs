@@ -145,7 +145,7 @@ public abstract class RestoreCommand : ProcedureCommand
     }
 
     // Repeats this command with another snapshot. Secrets are left out, and so are -Confirm and the other common parameters.
-    private string CommandWith(string snapshotPath)
+    private CommandLine CommandWith(string snapshotPath)
     {
         IEnumerable<string?> others = MyInvocation.BoundParameters
             .Where(given => given.Key != nameof(BackupPath) && GetType().GetProperty(given.Key) is not null)
@@ -157,9 +157,10 @@ public abstract class RestoreCommand : ProcedureCommand
                 _ => null,
             });
         string arguments = $"-BackupPath {CommandText.Quote(snapshotPath)}{string.Concat(others)}";
-        return GivenTopology is { } topology
+        CommandLine command = GivenTopology is { } topology
             ? CommandText.For(topology, ThisRun.Command, arguments)
-            : $"{ThisRun.Command} {arguments}";
+            : new($"{ThisRun.Command} {arguments}");
+        return command.WithPaths(snapshotPath);
     }
 
     private RestoreRequest RequestFor(IReadOnlyList<EtcdMember> members)

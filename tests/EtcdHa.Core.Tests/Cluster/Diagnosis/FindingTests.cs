@@ -470,7 +470,7 @@ public sealed class FindingTests
     [Fact]
     public void A_warning_leads_to_its_command_if_the_command_is_allowed()
     {
-        string? steps = ErrorAdvice.AfterWarnings([FollowUps.ApplyBackupSchedule], Healthy);
+        string? steps = ErrorAdvice.AfterWarnings([FollowUps.ApplyBackupSchedule], Healthy)?.ToString();
 
         Assert.Contains($"Register-EtcdBackupSchedule '{Healthy.Topology.Path}'", steps, StringComparison.Ordinal);
     }
@@ -482,7 +482,7 @@ public sealed class FindingTests
     {
         ClusterFacts facts = Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } };
 
-        string? steps = ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/staging/saved.db", "other", [], true)], facts);
+        string? steps = ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/staging/saved.db", "other", [], true)], facts)?.ToString();
 
         Assert.Equal(isRecommended, steps?.Contains("-SourceCluster other -AllowOldRevision", StringComparison.Ordinal) == true);
     }
@@ -491,7 +491,7 @@ public sealed class FindingTests
     public void The_undo_of_a_rollback_declares_only_the_members_lost_that_the_operator_has_named()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
-        string? Steps(string[] lost) => ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/s.db", null, lost, false)], facts);
+        string? Steps(string[] lost) => ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/s.db", null, lost, false)], facts)?.ToString();
 
         Assert.Null(Steps([]));
         Assert.Contains("-LostMember infra2", Steps(["infra2"]), StringComparison.Ordinal);
@@ -502,7 +502,7 @@ public sealed class FindingTests
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up], Unfinished.CaRotationElsewhere));
 
-        string? steps = ErrorAdvice.AfterWarnings([FollowUps.ApplyTopology], facts);
+        string? steps = ErrorAdvice.AfterWarnings([FollowUps.ApplyTopology], facts)?.ToString();
 
         Assert.DoesNotContain("Install-EtcdCluster", steps, StringComparison.Ordinal);
         Assert.Contains("Get-EtcdCluster", steps, StringComparison.Ordinal);
@@ -572,7 +572,7 @@ public sealed class FindingTests
 
         Assert.Equal([EtcdActionCondition.HostCanReturn, EtcdActionCondition.HostIsGone], status.NextSteps.Select(step => step.Condition));
         Assert.Null(status.NextSteps[1].Parameters["Address"]);
-        Wording.Approve(StatusSummary.Steps(status.NextSteps), "'[^']*'");
+        Wording.Approve($"{Message.Join(StatusSummary.Steps(status.NextSteps))}".Split('\n'), "'[^']*'");
     }
 
     [Fact]

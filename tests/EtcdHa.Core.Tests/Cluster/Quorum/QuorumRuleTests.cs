@@ -86,6 +86,17 @@ public sealed partial class QuorumRuleTests
         Assert.Equal(Allow, Decide(View("NSS"), Remove).Verdict);
     }
 
+    [Theory]
+    [InlineData("SSN", Deny)]
+    [InlineData("SSNNS", Wait)]
+    public void A_restart_does_not_wait_if_it_needs_a_member_that_was_stopped_on_purpose(string members, EtcdQuorumVerdict expected)
+    {
+        ClusterView view = View(members);
+        var hosts = new Dictionary<string, HostEtcd>(view.Hosts) { ["infra2"] = HealthyHost with { Manifest = null, Stopped = "" } };
+
+        Assert.Equal(expected, Decide(view with { Hosts = hosts }, Restart).Verdict);
+    }
+
     [Fact]
     public void Fault48_A_healthy_member_is_not_removed_while_another_member_is_dead()
         => Wording.Approve(Decide(View("SSN"), Remove).ToString());

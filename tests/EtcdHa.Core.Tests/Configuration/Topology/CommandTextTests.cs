@@ -8,5 +8,5 @@ public sealed class CommandTextTests
     [InlineData(null, "$topology | Repair-EtcdMember -Member infra2")]
     [InlineData("/home/ada's/etcd.yaml", "Repair-EtcdMember '/home/ada''s/etcd.yaml' -Member infra2")]
     public void A_suggested_command_names_the_topology_file_if_there_is_one(string? path, string expected)
-        => Assert.Equal(expected, CommandText.For(Samples.Guide() with { Path = path }, "Repair-EtcdMember", "-Member infra2"));
+        => Assert.Equal(expected, CommandText.For(Samples.Guide() with { Path = path }, "Repair-EtcdMember", "-Member infra2").Text);
 }

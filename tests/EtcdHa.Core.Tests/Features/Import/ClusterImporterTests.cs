@@ -154,7 +154,7 @@ public sealed class ClusterImporterTests
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
-        Assert.Contains(found.Warnings, warning => warning.Contains("infra1: /var/lib/infra1", StringComparison.Ordinal));
+        Assert.Contains(found.Warnings, warning => warning.ToString().Contains("infra1: /var/lib/infra1", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class ClusterImporterTests
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
         Assert.Contains(new("max-request-bytes", "10485760"), found.Topology.ExtraArgs);
-        Assert.Contains(found.Warnings, warning => warning.Contains("client-crl-file", StringComparison.Ordinal));
+        Assert.Contains(found.Warnings, warning => warning.ToString().Contains("client-crl-file", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class ClusterImporterTests
         Assert.Equal(
             [new("max-request-bytes", "10485760")],
             found.Topology.ExtraArgs.Where(a => a.Name.StartsWith("max-", StringComparison.Ordinal)));
-        Assert.Contains(found.Warnings, warning => warning.Contains(": discovery-password.", StringComparison.Ordinal));
+        Assert.Contains(found.Warnings, warning => warning.ToString().Contains(": discovery-password.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -203,7 +203,7 @@ public sealed class ClusterImporterTests
     {
         await using TestCluster cluster = await BuiltAsync(1);
         async Task<bool> WarnsAsync()
-            => (await ImportAsync(cluster))!.Warnings.Any(w => w.Contains("-KubernetesVersion", StringComparison.Ordinal));
+            => (await ImportAsync(cluster))!.Warnings.Any(w => w.ToString().Contains("-KubernetesVersion", StringComparison.Ordinal));
 
         Assert.False(await WarnsAsync());
         File.Delete(cluster.Host[MemberSteps.ManifestPath]);
@@ -241,7 +241,7 @@ public sealed class ClusterImporterTests
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
         Assert.Equal(2, found.Topology.Members.Count);
-        string warning = Assert.Single(found.Warnings, warning => warning.Contains("assumes that infra0", StringComparison.Ordinal));
+        Message warning = Assert.Single(found.Warnings, w => w.ToString().Contains("assumes that infra0", StringComparison.Ordinal));
         Assert.Contains("Get-EtcdCluster", warning, StringComparison.Ordinal);
         Assert.DoesNotContain("Repair-", warning, StringComparison.Ordinal);
     }
@@ -255,7 +255,7 @@ public sealed class ClusterImporterTests
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster, list: new([.. Listed(cluster), added])));
 
         Assert.Single(found.Topology.Members);
-        Assert.Contains(found.Warnings, warning => warning.Contains(added.Id, StringComparison.Ordinal));
+        Assert.Contains(found.Warnings, warning => warning.ToString().Contains(added.Id, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -313,7 +313,7 @@ public sealed class ClusterImporterTests
 
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
-        Assert.Contains(found.Warnings, warning => warning.Contains("--force-new-cluster", StringComparison.Ordinal));
+        Assert.Contains(found.Warnings, warning => warning.ToString().Contains("--force-new-cluster", StringComparison.Ordinal));
         Assert.Empty(found.Topology.ExtraArgs);
         Assert.Contains("-" + Flag, (await cluster.PlanAsync()).Steps.Single(s => s.RestartsEtcd).Diff, StringComparison.Ordinal);
     }
@@ -345,7 +345,7 @@ public sealed class ClusterImporterTests
     }
 
     private static void Stage(ImportedCluster found, string path)
-        => new ImportedStaging(new(path), found.Topology, found.Certificates, Assert.Fail).Write(DateTimeOffset.UtcNow);
+        => new ImportedStaging(new(path), found.Topology, found.Certificates, text => Assert.Fail($"{text}")).Write(DateTimeOffset.UtcNow);
 
     // Imports from the last member's host.
     private static async Task<ImportedCluster?> ImportAsync(TestCluster cluster, bool includeAuthorityKey = false, MemberList? list = null)

@@ -30,7 +30,7 @@ public sealed class RefreshedStagingTests : IDisposable
         File.WriteAllText(own.KeyPath(renewed, KubeadmCertificates.ServerName), oldKey);
         File.WriteAllText(own.CertificatePath(renewed, KubeadmCertificates.ServerName), oldCertificate);
 
-        new ImportedStaging(own, Topology, onHosts, Assert.Fail).Write(Make.Now);
+        new ImportedStaging(own, Topology, onHosts, text => Assert.Fail($"{text}")).Write(Make.Now);
 
         Assert.Equal(onHosts.MemberCertificates[renewed.Name], CertificatesOf(own, Topology).MemberCertificates[renewed.Name]);
         Assert.All(KubeadmCertificates.LeafNames, name => Assert.Equal(
@@ -48,7 +48,7 @@ public sealed class RefreshedStagingTests : IDisposable
         string path = own.CertificatePath(member, KubeadmCertificates.ServerName);
         File.WriteAllText(path, OddCertificate.Of(File.ReadAllText(path), File.ReadAllText(own.CaKeyPath)));
 
-        new ImportedStaging(own, topology, CertificatesOf(own, topology with { Members = [] }), Assert.Fail).Write(Make.Now);
+        new ImportedStaging(own, topology, CertificatesOf(own, topology with { Members = [] }), text => Assert.Fail($"{text}")).Write(Make.Now);
 
         Assert.True(File.Exists(own.KeyPath(member, KubeadmCertificates.HealthcheckClientName)));
     }
@@ -60,7 +60,7 @@ public sealed class RefreshedStagingTests : IDisposable
         EtcdTopology renamed = Topology with { Members = [.. Topology.Members.Take(2), Topology.Members[2] with { Name = "third" }] };
         await own.Certificates(renamed, renamed.Members[2], Make.Now).EnsureAsync(CertificateReplacement.All, Token);
 
-        new ImportedStaging(own, renamed, CertificatesOf(own, renamed), Assert.Fail).Write(Make.Now);
+        new ImportedStaging(own, renamed, CertificatesOf(own, renamed), text => Assert.Fail($"{text}")).Write(Make.Now);
 
         Assert.False(Directory.Exists(_files["own/infra2"]));
         Assert.Equal("third", TopologyStore.ReadStaged(own.Path).Members[2].Name);

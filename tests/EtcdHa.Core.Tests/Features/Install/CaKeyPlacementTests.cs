@@ -48,7 +48,7 @@ public sealed class CaKeyPlacementTests
         EtcdTopology held = cluster.Topology = TopologyFiles.Load(file);
 
         EtcdOperation run = await cluster.RunAsync(await cluster.PlanAsync());
-        CaKeyPlacement.Record(run.Topology, cluster.StagingPath, Assert.Fail);
+        CaKeyPlacement.Record(run.Topology, cluster.StagingPath, text => Assert.Fail($"{text}"));
 
         Assert.Equal("infra0", TopologyFiles.Load(file).CaKeyHost);
         cluster.Topology = TopologyStore.WithStaged(held, cluster.StagingPath);

@@ -103,8 +103,8 @@ public sealed class MigrationTopologiesTests
             Members = [.. listed.Split(' ').Select(Entry)],
         };
 
-        Assert.Equal(error, topologies.Mismatch(cluster, "refresh")?.Id);
-        Assert.NotNull(topologies.Mismatch(cluster with { ClusterId = "other" }, "refresh"));
+        Assert.Equal(error, topologies.Mismatch(cluster, new("refresh"))?.Id);
+        Assert.NotNull(topologies.Mismatch(cluster with { ClusterId = "other" }, new("refresh")));
 
         // A star marks a learner.
         EtcdQuorumMember Entry(string name) => new()

@@ -64,8 +64,8 @@ internal static class HostCheckSamples
     /// <summary>Formats a result as its severity and finding. Also asserts that a warning or an error has a remedy.</summary>
     public static string Line(CheckResult result)
     {
-        Assert.True(result.Severity < EtcdCheckSeverity.Warning || result.Remedy.Length > 0, result.Finding);
-        Assert.DoesNotMatch(@"[\r\n]", result.Finding + result.Remedy);
+        Assert.True(result.Severity < EtcdCheckSeverity.Warning || !result.Remedy.IsEmpty, result.Finding);
+        Assert.DoesNotMatch(@"[\r\n]", result.Finding + result.Remedy.WithoutCommands);
         return $"{result.Severity}: {result.Finding}";
     }
 

@@ -35,6 +35,20 @@ public sealed class HostCheckTests
     public void A_member_address_that_the_host_does_not_have_is_an_error(string lines, EtcdCheckSeverity severity)
         => ApproveFinding(severity, Only(new AddressCheck(), lines));
 
+    [Theory]
+    [InlineData("10.0.0.6", null, null)]
+    [InlineData("10.0.0.106", null, EtcdCheckSeverity.Error)]
+    [InlineData("10.0.0.106", "10.0.0.106", null)]
+    [InlineData("10.0.0.106", "etcd.example.com", EtcdCheckSeverity.Warning)]
+    public void The_source_address_must_be_a_SAN_of_the_peer_certificate(string source, string? san, EtcdCheckSeverity? expected)
+    {
+        CheckSubject subject = Subject(change: topology => topology with { PeerCertSans = san is null ? [] : [san] });
+
+        var results = new SourceAddressCheck().Evaluate(subject, Facts($"address|10.0.0.6\naddress|10.0.0.106\nsource|{source}"));
+
+        Assert.Equal(expected, results.SingleOrDefault()?.Severity);
+    }
+
     [Fact]
     public void An_IPv6_address_matches_in_any_notation()
         => Assert.StartsWith(

@@ -117,7 +117,7 @@ public sealed class NetworkCheckTests
         EtcdMember[] members = [.. Samples.Guide().Members];
         CheckResult[] results = [.. ReachabilityCheck.Evaluate(
             Answer("reach|infra1:2380|124|"), members[0], [new(members[1], 2380, true), new(members[2], 2380, true)])];
-        Wording.Approve(results[0].Remedy);
+        Wording.Approve(results[0].Remedy.ToString());
         ApproveFinding(EtcdCheckSeverity.Warning, Line(results[1]));
     }
 
@@ -168,7 +168,7 @@ public sealed class NetworkCheckTests
         CheckResult result = Assert.Single(ImageCheck.EvaluateSandbox(Subject(), facts, Answer(answer)));
         Assert.Equal(EtcdHostCheckKind.SandboxImage, result.Check);
         ApproveFinding(severity, Line(result));
-        Assert.Contains(remedy, result.Remedy, StringComparison.Ordinal);
+        Assert.Contains(remedy, result.Remedy.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

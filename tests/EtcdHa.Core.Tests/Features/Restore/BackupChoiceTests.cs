@@ -47,7 +47,7 @@ public sealed class BackupChoiceTests
 
     private static string Choose(string? clusterId, bool rollsBack, string[] backups)
     {
-        BackupChoice choice = new("prod", path => $"restore {path}") { ClusterId = clusterId, RollsBack = rollsBack };
+        BackupChoice choice = new("prod", path => new($"restore {path}")) { ClusterId = clusterId, RollsBack = rollsBack };
         return choice.BestIn("/", [.. backups.Select(Backup)]);
     }
 

@@ -237,7 +237,8 @@ public sealed class ClusterStatusTests
         EtcdClusterStatus status = ClusterStatus.Of(facts) with { Findings = [finding], Notes = [$"A file is missing. {command}"] };
 
         Assert.Equal(
-            ["  - A file is missing.", $"      {command}"], StatusSummary.Of(status).SkipWhile(line => line != "Notes").Skip(1).Take(2));
+            ["  - A file is missing.", $"      {command}"],
+            StatusSummary.Of(status).ToString().Split('\n').SkipWhile(line => line != "Notes").Skip(1).Take(2));
     }
 
     private static EtcdClusterStatus Of(EtcdQuorum quorum) => ClusterStatus.Of(Facts(quorum));

@@ -104,7 +104,7 @@ public sealed partial class StatusReportTests
     [InlineData("???", false, true)]
     public void The_summary_lists_every_member_and_names_the_next_command(string members, bool namesRepair, bool inspectsHosts)
     {
-        IReadOnlyList<string> lines = StatusSummary.Of(ClusterStatusTests.Status(members));
+        string[] lines = StatusSummary.Of(ClusterStatusTests.Status(members)).ToString().Split('\n');
 
         Assert.All(
             ["infra0", "infra1", "infra2"], name => Assert.Single(lines, line => line.StartsWith($"  {name} ", StringComparison.Ordinal)));

@@ -74,7 +74,7 @@ internal sealed class TestLog
     private readonly List<string> _lines = [];
 
     public TestLog()
-        => Log = new SshConnectionLog(text => Add("VERBOSE " + text), text => Add("DEBUG " + text), text => Add("WARNING " + text));
+        => Log = new SshConnectionLog(text => Add("VERBOSE " + text), text => Add("DEBUG " + text), text => Add($"WARNING {text}"));
 
     public SshConnectionLog Log { get; }
 

@@ -21,10 +21,11 @@ internal sealed class TestClusterWorkCommand : ClusterCommand
         }
 
         cluster.Pipeline.WriteObject(string.Join(',', cluster.Members));
+        Verdict!.Add(hasPassed: true);
         return Task.CompletedTask;
     }
 
-    private protected override object? FinalResult(bool hasSucceeded) => hasSucceeded;
+    private protected override void Begin() => Verdict = new(isQuiet: true);
 }
 
 /// <summary>Several clusters in one pipeline, without a staging folder. No host can be reached.</summary>

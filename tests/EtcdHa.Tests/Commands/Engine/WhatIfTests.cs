@@ -85,7 +85,7 @@ public sealed class WhatIfTests : CommandTest
     {
         string[] inspecting =
         [
-            "Confirm-EtcdClusterData", "Restore-EtcdObject",
+            "Confirm-EtcdClusterData", "New-EtcdDrillCluster", "Restore-EtcdObject",
             "Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster",
             "Install-EtcdCluster", "Move-EtcdCluster", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember",
             "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot",

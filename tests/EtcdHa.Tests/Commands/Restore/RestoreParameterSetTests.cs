@@ -13,59 +13,54 @@ public sealed class RestoreParameterSetTests : CommandTest
         $topology = {{WithoutSsh}}
         $backup = [Runtime.CompilerServices.RuntimeHelpers]::GetUninitializedObject([EtcdHa.EtcdBackup])
         $backup.Topology = $topology
+        $backup.Path = 'a.db'
 
         """;
 
     [Theory]
-    [InlineData("Get-Set $topology -BackupPath a.db", "RestoreSnapshot")]
-    [InlineData("$topology | Get-Set -BackupPath a.db -Address a=10.0.0.9", "RestoreSnapshot")]
-    [InlineData("Get-Set -BackupPath a.db -CaKeyPath ca.key", "RestoreSnapshot")]
-    [InlineData("$backup | Get-Set $topology", "RestoreBackup")]
-    [InlineData("$backup | Get-Set", "RestoreBackup")]
-    [InlineData("$backup | Get-Set -Address a=10.0.0.9", "RestoreBackup")]
-    [InlineData("Get-Set -Backup $backup", "RestoreBackup")]
-    [InlineData("Get-Set $topology -FromMember a", "RestoreMember")]
-    [InlineData("$topology | Get-Set -FromMember a -LostMember b", "RestoreMember")]
-    [InlineData("$topology | Get-Set -FromMember a -Address b=10.0.0.9", "RestoreMember")]
-    [InlineData("Get-Set $topology -BackupPath a.db -Rollback", "RollbackSnapshot")]
-    [InlineData("$topology | Get-Set -BackupPath a.db -Rollback -LostMember b", "RollbackSnapshot")]
-    [InlineData("Get-Set -BackupPath a.db -Rollback -Destination new -CaKeyPath ca.key", "RollbackSnapshot")]
-    [InlineData("$backup | Get-Set $topology -Rollback", "RollbackBackup")]
-    [InlineData("$topology | Get-Set -FromMember a -Rollback", "RollbackMember")]
-    [InlineData("Get-Set $topology -FromMember a -SingleMember -LostMember b, c", "SurvivorMember")]
-    [InlineData("$topology | Get-Set -FromMember a -SingleMember", "SurvivorMember")]
-    [InlineData("Get-Set -BackupPath a.db -Destination new -CaKeyPath ca.key", "RebuildSnapshot")]
-    [InlineData("Get-Set -BackupPath a.db -Destination new -Address a=10.0.0.9", "RebuildSnapshot")]
-    [InlineData("$backup | Get-Set -Destination new", "RebuildBackup")]
-    [InlineData("Get-Set -BackupPath a.db -Name drill -Address a=10.0.0.9 -Destination new", "CopySnapshot")]
-    [InlineData("Get-Set $topology -BackupPath a.db -Name drill -Address a=10.0.0.9", "CopySnapshot")]
-    [InlineData("$topology | Get-Set -BackupPath a.db -Name drill -Address a=10.0.0.9", "CopySnapshot")]
-    [InlineData("$backup | Get-Set -Name drill -Address a=10.0.0.9", "CopyBackup")]
-    public void The_arguments_select_the_job_and_the_source(string call, string set)
+    [InlineData("Get-Set $topology -BackupPath a.db", "Backup")]
+    [InlineData("$topology | Get-Set -BackupPath a.db -Address a=10.0.0.9", "Backup")]
+    [InlineData("Get-Set -BackupPath a.db -CaKeyPath ca.key", "Backup")]
+    [InlineData("$backup | Get-Set $topology", "Backup")]
+    [InlineData("$backup | Get-Set", "Backup")]
+    [InlineData("$backup | Get-Set -Address a=10.0.0.9", "Backup")]
+    [InlineData("Get-Set -BackupPath $backup", "Backup")]
+    [InlineData("Get-Set $topology -FromMember a", "FromMember")]
+    [InlineData("$topology | Get-Set -FromMember a -LostMember b", "FromMember")]
+    [InlineData("$topology | Get-Set -FromMember a -Address b=10.0.0.9", "FromMember")]
+    [InlineData("Get-Set $topology -BackupPath a.db -Rollback", "Backup")]
+    [InlineData("$topology | Get-Set -BackupPath a.db -Rollback -LostMember b", "Backup")]
+    [InlineData("Get-Set -BackupPath a.db -Rollback -Destination new -CaKeyPath ca.key", "Backup")]
+    [InlineData("$backup | Get-Set $topology -Rollback", "Backup")]
+    [InlineData("$topology | Get-Set -FromMember a -Rollback", "FromMember")]
+    [InlineData("Get-Set $topology -FromMember a -SingleMember -LostMember b, c", "FromMember")]
+    [InlineData("$topology | Get-Set -FromMember a -SingleMember", "FromMember")]
+    [InlineData("Get-Set -BackupPath a.db -Destination new -CaKeyPath ca.key", "Backup")]
+    [InlineData("Get-Set -BackupPath a.db -Destination new -Address a=10.0.0.9", "Backup")]
+    [InlineData("$backup | Get-Set -Destination new", "Backup")]
+    public void The_arguments_select_the_source(string call, string set)
         => Assert.Equal(set, One<string>($"{Setup}{call} -ClusterName prod"));
 
     [Theory]
-    [InlineData("-BackupPath a.db -FromMember a")]
-    [InlineData("-BackupPath a.db -SingleMember -Rollback")]
-    [InlineData("-BackupPath a.db -Rollback -Address a=10.0.0.9")]
-    [InlineData("-BackupPath a.db -Name drill -Address a=10.0.0.9 -Rollback")]
-    [InlineData("-BackupPath a.db -Name drill -Address a=10.0.0.9 -CaKeyPath ca.key")]
-    [InlineData("-FromMember a -SingleMember -Rollback")]
-    [InlineData("-FromMember a -SingleMember -Address b=10.0.0.9")]
-    public void PowerShell_refuses_the_parameters_of_different_jobs(string arguments)
+    [InlineData("-BackupPath a.db -SingleMember -Rollback", "-SingleMember", "-Rollback")]
+    [InlineData("-BackupPath a.db -Rollback -Address a=10.0.0.9", "-Rollback", "-Address")]
+    [InlineData("-FromMember a -SingleMember -Rollback", "-SingleMember", "-Rollback")]
+    [InlineData("-FromMember a -SingleMember -Address b=10.0.0.9", "-SingleMember", "-Address")]
+    public void An_invalid_combination_gets_an_error_that_names_both_parameters(string arguments, string first, string second)
     {
-        ErrorRecord error = Assert.Single(Session.Invoke($"Restore-EtcdCluster -ClusterName prod {arguments}").Errors);
+        ErrorRecord error = Refusal(
+            $"{WithoutSsh} | Restore-EtcdCluster -ClusterName prod {arguments}", "RestoreParametersInvalid", "RestoreEtcdCluster");
 
-        Assert.StartsWith("AmbiguousParameterSet,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Wording.Mentions(error.Exception.Message, first, second);
     }
 
     [Fact]
-    public void A_copy_requires_addresses()
+    public void A_drill_requires_addresses_and_has_no_parameter_that_concerns_the_original()
     {
-        IEnumerable<CommandParameterSetInfo> copies = One<CmdletInfo>("Get-Command Restore-EtcdCluster").ParameterSets
-            .Where(set => set.Parameters.Any(parameter => parameter.Name == "CopyName"));
+        var parameters = Assert.Single(One<CmdletInfo>("Get-Command New-EtcdDrillCluster").ParameterSets).Parameters;
 
-        Assert.Equal([true, true], copies.Select(set => set.Parameters.Single(parameter => parameter.Name == "Address").IsMandatory));
+        Assert.True(parameters.Single(parameter => parameter.Name == "Address").IsMandatory);
+        Assert.Empty(parameters.Select(parameter => parameter.Name).Intersect(["FromMember", "Rollback", "LostMember", "CaKeyPath"]));
     }
 
     [Theory]

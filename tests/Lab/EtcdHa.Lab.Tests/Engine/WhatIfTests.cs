@@ -83,7 +83,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         string[] elsewhere =
         [
             "Add-EtcdMember", "Clear-EtcdAlarm", "Confirm-EtcdClusterData", "Move-EtcdCluster", "Repair-EtcdMember", "Restore-EtcdCluster",
-            "Restore-EtcdObject", "Start-EtcdMember", "Update-EtcdExternalConfig",
+            "New-EtcdDrillCluster", "Restore-EtcdObject", "Start-EtcdMember", "Update-EtcdExternalConfig",
         ];
         Assert.Equal(Commands.Keys.Concat(elsewhere).Order(), changing.Order());
 

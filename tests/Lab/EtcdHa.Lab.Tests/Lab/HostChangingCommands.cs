@@ -10,6 +10,9 @@ internal static class HostChangingCommands
     /// <summary>Cmdlets that need a control plane. MigrationTests and RestoreObjectTests cover them.</summary>
     private static readonly string[] WithControlPlane = ["Move-EtcdCluster", "Restore-EtcdObject"];
 
+    /// <summary>A drill changes only new hosts. RecoveryRunbookTests covers it.</summary>
+    private const string Drill = "New-EtcdDrillCluster";
+
     // $member is the member that the situation is about. The lab's last host is spare. ./snapshot.db comes from Prepare.
     private static readonly Dictionary<string, string> Scripts = new()
     {
@@ -54,7 +57,7 @@ internal static class HostChangingCommands
         return session.Run("""
             Get-Command -Module EtcdHa | Where-Object { $_.Parameters.ContainsKey('WhatIf') -and $_.Parameters.ContainsKey('Credential') } |
                 ForEach-Object Name
-            """).RequireNoErrors().As<string>().Except(WorkstationOnly).Except(WithControlPlane).Order();
+            """).RequireNoErrors().As<string>().Except([.. WorkstationOnly, .. WithControlPlane, Drill]).Order();
     }
 
     /// <summary>Saves the snapshot that some rows need, while the cluster is healthy.</summary>

@@ -72,6 +72,9 @@ internal sealed class LabSession : IDisposable
 
         // Shows where a test spends its time (-showLiveOutput), and what ran before a failure.
         TestContext.Current.TestOutputHelper?.WriteLine($"{Stopwatch.GetElapsedTime(start).TotalSeconds,5:f1} s  {script.Split('\n')[0]}");
+
+        // The lab tests assert on the failed results themselves. TestContractTests covers the error that repeats them.
+        shell.Streams.Error = [.. shell.Streams.Error.Where(e => e.Exception is not EtcdHaException { Id: EtcdError.TestFailed })];
         return new ScriptResult([.. output], shell.Streams, terminating);
     }
 

@@ -23,7 +23,7 @@ public sealed class StackedRescueTests(OwnClusters clusters)
         nodes.RequireIntact(nodes.Hosts[0]);
 
         string processes = nodes.Hosts[0].Processes();
-        folder.Succeed($"{Restore} -Name drill -Address infra0={spare.Address}");
+        folder.Succeed($"T | New-EtcdDrillCluster -BackupPath ./backups -ClusterName prod -Name drill -Address infra0={spare.Address}");
 
         Assert.Equal("yes", spare.Kept());
         Assert.Equal(processes, nodes.Hosts[0].Processes());

@@ -138,7 +138,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     public void Restore_a_copy_for_a_drill()
     {
         using IDisposable apiServer = InstallAndBackUp();
-        const string Copy = Restore + " -Name drill";
+        const string Copy = "New-EtcdDrillCluster ./etcd.yaml -BackupPath ./backups -ClusterName prod -Name drill";
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Members[1].Address}"));
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={ControlPlane.Address}"));
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Spare.Address} -Destination ."));

@@ -88,7 +88,7 @@ internal sealed partial class CommandRunner(
         RecommendedCommand = result.RecommendedCommand;
         workstation.AdoptRebuiltFiles();
         Match copy = CopyHost().Match(text);
-        if (source.Success && !copy.Success && !result.IsRefused)
+        if (source.Success && !result.IsRefused)
         {
             // The advice must choose the best source of all.
             string snapshot = source.Groups["snapshot"].Value;

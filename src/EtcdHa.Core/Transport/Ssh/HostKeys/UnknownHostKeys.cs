@@ -50,8 +50,9 @@ internal sealed class UnknownHostKeys(ISshConnector connector, Func<string, Task
             return await connector.ConnectAsync(target, cancellationToken);
         }
 
-        unknown.RecommendedAction = $"{HowToCheck}\n{List(batch.Offers)}\nIf they match, trust the keys with this command:\n"
-            + string.Join("; ", batch.Offers.GroupBy(offer => offer.File).Select(Command));
+        unknown.Advice = $"{HowToCheck}\n{List(batch.Offers)}\nIf they match, trust the keys with this command:"
+            + new CommandLine(string.Join("; ", batch.Offers.GroupBy(offer => offer.File).Select(Command)))
+                .WithPaths(batch.Offers.Select(offer => offer.File));
         throw unknown;
     }
 

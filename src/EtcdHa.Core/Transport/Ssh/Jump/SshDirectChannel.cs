@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using EtcdHa.Core.Transport.Ssh.SshNet;
 using Renci.SshNet;
 using Renci.SshNet.Common;
-using Renci.SshNet.Messages;
 using Renci.SshNet.Messages.Connection;
 
 namespace EtcdHa.Core.Transport.Ssh.Jump;
@@ -316,7 +315,7 @@ internal sealed class SshDirectChannel : Stream
     }
 
     // A message after the close message would make the host end the whole connection.
-    private void Send(Message message)
+    private void Send(Renci.SshNet.Messages.Message message)
     {
         try
         {

@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Renci.SshNet;
-using Renci.SshNet.Messages;
 
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
@@ -32,5 +31,5 @@ internal static class SshNetInternals
 
     /// <summary>Blocks during a key exchange, and while the host accepts no more data.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "SendMessage")]
-    public static extern void SendMessage(Session session, Message message);
+    public static extern void SendMessage(Session session, Renci.SshNet.Messages.Message message);
 }

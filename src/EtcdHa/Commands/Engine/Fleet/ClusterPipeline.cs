@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security;
 using EtcdHa.Async;
+using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
@@ -31,26 +32,20 @@ internal sealed class ClusterPipeline(
 
     public void WriteError(ErrorRecord error)
     {
-        error.ErrorDetails = new(Named(error.ToString())) { RecommendedAction = error.ErrorDetails?.RecommendedAction };
+        error.ErrorDetails = AdviceDetails.Of(error).Prefixed(Prefix);
         output.WriteError(error);
         Fail();
     }
 
-    public void WriteWarning(string text) => pipeline.WriteWarning(Named(text));
+    public void WriteWarning(Message text) => pipeline.WriteWarning(Prefix + text);
 
     public void WriteVerbose(string text) => pipeline.WriteVerbose(Named(text));
 
     public void WriteDebug(string text) => pipeline.WriteDebug(Named(text));
 
-    public void WriteInformation(InformationRecord record)
-    {
-        if (record.MessageData is HostInformationMessage line)
-        {
-            line.Message = Named(line.Message);
-        }
+    public void WriteInformation(InformationRecord record) => pipeline.WriteInformation(record);
 
-        pipeline.WriteInformation(record);
-    }
+    public void WriteHost(Message text, string source) => pipeline.WriteHost(Prefix + text, source);
 
     public void WriteProgress(ProgressRecord record)
     {
@@ -77,7 +72,9 @@ internal sealed class ClusterPipeline(
     [DoesNotReturn]
     public void ThrowTerminatingError(ErrorRecord error) => pipeline.ThrowTerminatingError(error);
 
-    private string Named(string text) => $"[{turn.Name}] {text}";
+    private string Prefix => $"[{turn.Name}] ";
+
+    private string Named(string text) => Prefix + text;
 
     private async Task<bool> ConfirmAsync(Func<Task<bool>> ask)
         => await schedule.ConfirmAsync(turn, ask, cancellationToken) ?? throw new ClusterSkippedException();
