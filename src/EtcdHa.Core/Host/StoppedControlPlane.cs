@@ -70,7 +70,8 @@ internal sealed class StoppedControlPlane
 
     /// <summary>The script with which an operator starts the components. It overwrites no manifest.</summary>
     public string ManualStart => $"for file in {Folder}/*.yaml; do to={Running}/${{file##*/}}; "
-        + $"[ ! -e $file ] || [ -e $to ] || mv $file $to; done; rmdir {Folder} 2>/dev/null || :";
+        + $"[ ! -e $to ] || to={UnixPath.Parent(Folder)}/${{file##*/}}.$(date +%s); "
+        + $"[ ! -e $file ] || mv $file $to; done; rmdir {Folder} 2>/dev/null || :";
 
     private string Names => string.Join(' ', _components);
 

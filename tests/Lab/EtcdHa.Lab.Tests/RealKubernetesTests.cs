@@ -133,10 +133,20 @@ public sealed class RealKubernetesTests
         shop.DeleteDeployment();
         string scheduler = hosts[1].Root("pgrep -x kube-scheduler");
 
-        folder.Succeed("T | Restore-EtcdCluster -BackupPath ./shop.db -ClusterName infra0 -Rollback", TimeSpan.FromMinutes(10));
+        RollBack();
 
         shop.RequireDeploymentSurvivesRelabeling();
         Assert.NotEqual(scheduler, hosts[1].Root("pgrep -x kube-scheduler"));
+
+        // A controller manager that a restore of objects has left stopped must not count as restarted.
+        hosts[1].Root("""
+            cd /etc/kubernetes; mkdir manifests.stopped-for-objects; mv manifests/kube-controller-manager.yaml manifests.stopped-for-objects
+            while pgrep -x kube-controller; do sleep 1; done
+            """);
+        Wording.Mentions(string.Concat(RollBack()), "still stopped", "On each control plane host");
+
+        IReadOnlyList<string> RollBack() => folder.Succeed(
+            "T | Restore-EtcdCluster -BackupPath ./shop.db -ClusterName infra0 -Rollback", TimeSpan.FromMinutes(10)).Warnings;
     }
 
     [LabFact]

@@ -36,6 +36,12 @@ internal static class ControllerFindings
             "Abandon the restore. Kubernetes may then create empty claims for the workloads that are back, and restored values may still "
                 + $"need an old encryption key. On {Names(hosts)}, run:",
             ShellSteps.Shell(pods.ManualStart), OperationRecord.EndScript(OperationKind.ObjectRestore)));
+        if (advice.Facts.Topology.ManagedBy != EtcdManager.Kubeadm)
+        {
+            abandon = abandon.Noting(ShellSteps.Step(
+                $"Then, on {Proposals.Names(advice.Facts.Topology.Members)}:", OperationRecord.EndScript(OperationKind.ObjectRestore)));
+        }
+
         string evidence = "a restore of objects is unfinished" + (record is null ? "" : $" ({record})")
             + (stopped.Length == 0 ? "" : $", and has stopped {pods} on {Names(stopped)}");
         return advice.Finding(
@@ -45,7 +51,7 @@ internal static class ControllerFindings
             abandon.If(ChangeIsUnwanted, "you cannot resume, or do not need the objects"));
     }
 
-    // An abandoned restore leaves its record on the members' hosts, so that record counts only if the control plane is unknown.
+    // An abandoned restore can leave its record on the members' hosts, so that record counts only if the control plane is unknown.
     private static EtcdFinding? OfUncheckedHosts(Advice advice)
     {
         ClusterFacts facts = advice.Facts;

@@ -9,16 +9,14 @@ namespace EtcdHa.Core.Features.Objects;
 /// <param name="Selection">Objects with different keys, in the order of the results.</param>
 /// <param name="Rewrites">The objects that an API server must write again.</param>
 /// <param name="Gaps">See <see cref="ObjectText.Gaps"/>.</param>
-/// <param name="LeftByOther">The objects that an interrupted restore has not written, and that this one does not select. The controller
-/// managers are stopped for them, so this restore must not start them.</param>
 internal sealed record ObjectRestoreState(
     IReadOnlyList<SelectedObject> Selection, ObjectPlan Plan, ControllerHosts Hosts, StorageFormats Formats,
-    IReadOnlyList<StoredObject> Rewrites, IReadOnlyList<string> Gaps, IReadOnlyList<ObjectKey> LeftByOther)
+    IReadOnlyList<StoredObject> Rewrites, IReadOnlyList<string> Gaps)
 {
     public bool Writes => Plan.Creations.Count > 0;
 
     /// <summary>Whether this run ends a restore, which may be an interrupted one.</summary>
-    public bool Finishes => LeftByOther.Count == 0 && (Writes || Hosts.IsAnyStopped || Hosts.Record is not null);
+    public bool Finishes => Writes || Hosts.IsAnyStopped || Hosts.Record is not null;
 
     /// <summary>The objects of the interrupted restore for which the controller managers are stopped.</summary>
     public IReadOnlyList<SelectedObject> PlannedEarlier => Hosts is { IsAnyStopped: true, Record: { } record } ? record.Objects : [];
@@ -28,6 +26,8 @@ internal sealed record ObjectRestoreState(
 internal sealed class ObjectRestore(ClusterContext context, ClusterObjects cluster, ApiServerClient apiServers, ObjectRestoreState state)
 {
     private readonly ObjectRewriter _rewriter = new(context, cluster, apiServers, state.Formats, state.Rewrites);
+    private bool _awaitsVerification;
+    private bool _hasFailedToVerify;
 
     public ControllerManagers Controllers { get; } = new(context, cluster, apiServers, state.Hosts);
 
@@ -41,12 +41,10 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
 
     public Task StopAsync(string snapshotPath)
     {
-        HashSet<string> keys = [.. state.Plan.Creations.Select(item => item.Key.Text), .. Writer.PlannedEarlier];
-        var own = new ObjectRestoreRecord(snapshotPath, context.Run.Identity.Owner)
-        {
-            Objects = [.. state.Selection.Where(item => keys.Contains(item.Key))],
-        };
-        return Controllers.StopAsync(state.Finishes ? own : state.Hosts.Record!);
+        HashSet<string> keys =
+            [.. state.Plan.Creations.Select(item => item.Key.Text), .. state.Hosts.Record?.Objects.Select(item => item.Key) ?? []];
+        return Controllers.StopAsync(
+            new(snapshotPath, context.Run.Identity.Owner) { Objects = [.. state.Selection.Where(item => keys.Contains(item.Key))] });
     }
 
     public async Task BeginWritesAsync(CancellationToken cancellationToken)
@@ -61,13 +59,14 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
             throw new EtcdClusterException(EtcdError.ObjectNotRestored, (Message)problems) { Subject = context.Topology };
         }
 
+        _awaitsVerification = true;
         await Controllers.StartAsync();
         await ContinueAfterErrorAsync(Controllers.RequireRunningAsync(cancellationToken));
     }
 
     public async Task VerifyAsync(CancellationToken cancellationToken)
     {
-        if (state.Finishes && Controllers.Sessions.Count > 0)
+        if (Controllers.Sessions.Count > 0)
         {
             await ContinueAfterErrorAsync(Controllers.AwaitGarbageCollectorAsync(cancellationToken));
         }
@@ -82,6 +81,8 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
 
     public Task RewriteAsync(CancellationToken cancellationToken) => _rewriter.RewriteAsync(Writer.MayExist, cancellationToken);
 
+    public Task FinishAsync() => EndAsync(isUnfinished: _hasFailedToVerify);
+
     /// <summary>Starts the controller managers after a failure or Ctrl+C, unless they would then do harm.</summary>
     public async Task AbortAsync(CancellationToken cancellationToken)
     {
@@ -90,7 +91,7 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
             if (state.Finishes && Writer.MissingDependents().Count == 0)
             {
                 await Controllers.StartAsync();
-                await Controllers.EndAsync();
+                await EndAsync(isUnfinished: _awaitsVerification || state.Hosts.Record is not null);
             }
         }
         finally
@@ -125,9 +126,12 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         return Task.CompletedTask;
     }
 
+    // The record makes the next run verify and rewrite the objects that this one has written.
+    private Task EndAsync(bool isUnfinished) => isUnfinished ? Task.CompletedTask : Controllers.EndAsync();
+
     private Message? StoppedWarning()
     {
-        string missing = ObjectText.List(state.LeftByOther.Concat(Writer.MissingDependents()));
+        string missing = ObjectText.List(Writer.MissingDependents());
         string reason = missing.Length > 0 ? $"It stays stopped until these objects are restored: {missing}." : "Its start has failed.";
         return !Controllers.MayBeStopped ? null
             : $"kube-controller-manager is stopped, so Kubernetes creates no Pods. {reason} "
@@ -146,6 +150,7 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         }
         catch (EtcdHaException e)
         {
+            _hasFailedToVerify = true;
             context.Events.Incomplete(e);
         }
     }

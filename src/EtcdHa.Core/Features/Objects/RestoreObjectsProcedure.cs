@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
@@ -24,6 +25,8 @@ internal sealed class RestoreObjectsProcedure(
     public override bool WritesStagingFolder => false;
 
     private ClusterObjects Cluster => new(Context, Context.Facts.View.Endpoint!);
+
+    private CommandLine StatusCommand => CommandText.WithStaging(Topology, Context.StagingPath, "Get-EtcdCluster");
 
     protected override ProcedurePlan Plan(ObjectRestoreState state)
     {
@@ -57,7 +60,7 @@ internal sealed class RestoreObjectsProcedure(
             new Phase("verify-objects", "Wait for the garbage collector, and verify that it has kept the objects")
             {
                 Verify = restore.VerifyAsync,
-            }.When(state.Writes || state.Finishes),
+            }.When(state.Finishes),
             new("rewrite-objects", "Store the objects with the current encryption key and storage version")
             {
                 Pending = [.. state.Rewrites.Select(item => ChangeOf(item, "rewrite", $" ({StorageFormats.Describe(item)})"))],
@@ -66,7 +69,7 @@ internal sealed class RestoreObjectsProcedure(
             new("finish", "Report the result for each object")
             {
                 Pending = state.Finishes ? Change.OnCluster("delete the hosts' records of the restore") : [],
-                Apply = _ => restore.Controllers.EndAsync(),
+                Apply = _ => restore.FinishAsync(),
                 Verify = restore.ReportAsync,
                 IsAlwaysVerified = true,
             },
@@ -104,10 +107,11 @@ internal sealed class RestoreObjectsProcedure(
         _selection ??= hosts.Record?.Objects ?? throw new EtcdClusterException(EtcdError.ObjectRestoreNotFound, Topology);
         if (Directory.Exists(source.SnapshotPath) && hosts.Record is { } record)
         {
-            source = source with { SnapshotPath = Path.Join(source.SnapshotPath, record.SnapshotPath.Split('/', '\\')[^1]) };
+            source = source with { SnapshotPath = Path.Join(source.SnapshotPath, FileNameOf(record.SnapshotPath)) };
         }
 
         IReadOnlySet<ObjectKey> existing = await Cluster.ListAsync(cancellationToken);
+        _selection = WithUnfinished(_selection, hosts.Record, existing);
         _snapshot ??= await Task.Run(() => ReadSnapshot(_selection, existing, cancellationToken), cancellationToken);
         (SavedObjects saved, UnselectedObjects unselected) = _snapshot.Value;
 
@@ -121,18 +125,30 @@ internal sealed class RestoreObjectsProcedure(
         StoredObject[] values = [.. ObjectRewriter.WithSavedValue(plan)];
         var formats = new StorageFormats(plan, await ApiServerClient.RequireKeysAsync(hosts, values, cancellationToken));
         ObjectRestoreState state =
-            new(_selection, plan, hosts, formats, [.. values.Where(formats.MayBeOutdated)], [.. ObjectText.Gaps(plan, unselected)], []);
-        IEnumerable<string> others = state.PlannedEarlier.Select(item => item.Key).Except(_selection.Select(item => item.Key));
-        state = state with { LeftByOther = [.. others.Select(key => ObjectKey.Parse(key)).OfType<ObjectKey>().Except(existing)] };
-        if (state.Writes && plan.Refusals.Count == 0)
-        {
-            Warn(state);
-        }
-
+            new(_selection, plan, hosts, formats, [.. values.Where(formats.MayBeOutdated)], [.. ObjectText.Gaps(plan, unselected)]);
+        Warn(state);
         return state;
     }
 
     protected override ValueTask CloseAsync() => _connections.DisposeAsync();
+
+    // The record can come from a workstation with another operating system.
+    private static string FileNameOf(string path) => path.Split('/', '\\')[^1];
+
+    // This run ends an interrupted restore too, so it must cover all of that restore's objects. It adds those that are already back,
+    // because they may still need their verification and their rewrite.
+    private SelectedObject[] WithUnfinished(
+        IReadOnlyList<SelectedObject> selection, ObjectRestoreRecord? record, IReadOnlySet<ObjectKey> existing)
+    {
+        SelectedObject[] others = [.. record?.Objects.ExceptBy(selection.Select(item => item.Key), item => item.Key) ?? []];
+        bool canRead = _snapshot is null && FileNameOf(record?.SnapshotPath ?? "") == FileNameOf(source.SnapshotPath!);
+        if (!others.All(item => canRead && ObjectKey.Parse(item.Key) is { } key && existing.Contains(key)))
+        {
+            throw new EtcdClusterException(EtcdError.ObjectRestoreUnfinished, Topology, record, StatusCommand);
+        }
+
+        return [.. selection, .. others];
+    }
 
     private async Task<Dictionary<ObjectKey, StoredObject>> ReadWithHoldersAsync(
         IEnumerable<ObjectKey> keys, IReadOnlySet<ObjectKey> existing, CancellationToken cancellationToken)
@@ -145,14 +161,15 @@ internal sealed class RestoreObjectsProcedure(
 
     private void Warn(ObjectRestoreState state)
     {
-        foreach (string warning in ObjectText.Warnings(state.Plan))
+        foreach (string warning in state is { Writes: true, Plan.Refusals: [] } ? ObjectText.Warnings(state.Plan) : [])
         {
             Context.Events.Warning(warning);
         }
 
-        if (!state.Finishes)
+        if (state.Hosts.IsAnyStopped && state.Plan.Refusals.Count > 0)
         {
-            Context.Events.Warning($"kube-controller-manager stays stopped for another, unfinished restore: {state.Hosts.Record}.");
+            Context.Events.Warning("An interrupted restore has stopped kube-controller-manager, so no deletion of a namespace can finish. "
+                + "For the step that abandons that restore, run:" + StatusCommand);
         }
     }
 

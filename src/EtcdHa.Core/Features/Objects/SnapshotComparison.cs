@@ -78,6 +78,10 @@ internal sealed class SnapshotComparison(ClusterContext context, ObjectFilter fi
             {
                 rows[item.Key] = row with { Size = item.Entry.Value.Length };
                 saved[item.Key] = (item.Identity, SavedObjects.IsLasting(item));
+                if (item is { Key.ResourceType: ObjectKey.Namespaces or ObjectKey.Definitions, Content.IsBeingDeleted: true })
+                {
+                    context.Events.Warning($"{item.Key} was already being deleted in {path}. To restore it, choose an older backup.");
+                }
             }
         }
 

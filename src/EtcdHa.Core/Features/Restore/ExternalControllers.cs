@@ -13,6 +13,7 @@ internal sealed class ExternalControllers(ClusterContext context)
     private static readonly StoppedControlPlane Pods = StoppedControlPlane.ForExternalRestore;
 
     private readonly List<HostSession> _hosts = [];
+    private readonly List<HostSession> _withOneComponent = [];
     private HostSession[] _stopped = [];
     private HostSession[] _restarted = [];
     private bool _needsStart;
@@ -20,10 +21,11 @@ internal sealed class ExternalControllers(ClusterContext context)
     public Phase Stop => new("stop-controllers", "Stop the controller managers and the schedulers, to empty their caches")
     {
         Pending = Change.OnHosts(_hosts.Select(host => host.HostName), $"move their manifests to {Pods.Folder}"),
-        Apply = async token =>
+        Apply = async _ =>
         {
+            // A canceled script would release the host's lock, which the start after Ctrl+C needs.
             _needsStart = true;
-            _stopped = await OnHostsAsync(_hosts, host => Pods.StopAsync(host, token));
+            _stopped = await OnHostsAsync(_hosts, host => Pods.StopAsync(host, CancellationToken.None));
         },
     };
 
@@ -43,7 +45,7 @@ internal sealed class ExternalControllers(ClusterContext context)
     {
         get
         {
-            string hosts = string.Join(", ", _restarted.Select(host => host.HostName));
+            string hosts = string.Join(", ", _restarted.Except(_withOneComponent).Select(host => host.HostName));
             string where = hosts.Length == 0 ? "On each"
                 : $"The controller manager and the scheduler were restarted on {hosts}. On any other";
             return "The other Kubernetes components also cache data from before the restore. "
@@ -63,6 +65,7 @@ internal sealed class ExternalControllers(ClusterContext context)
         else if (found.Installed.Count > 0)
         {
             _hosts.Add(host);
+            _withOneComponent.AddRange(found.Installed.Count == 1 ? [host] : []);
         }
     }
 

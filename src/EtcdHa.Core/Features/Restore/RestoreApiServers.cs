@@ -131,6 +131,30 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         }
     }
 
+    /// <summary>Warns about the components that an interrupted command has stopped, and that this restore has not started.</summary>
+    /// <param name="stacked">The restored members that have a control plane beside them.</param>
+    public async Task WarnAboutStoppedAsync(IEnumerable<EtcdMember> stacked, CancellationToken cancellationToken)
+    {
+        HostSession[] nodes = await Task.WhenAll(stacked.Select(member => context.Hosts.OpenAsync(member, cancellationToken)));
+        HostQuery<bool>[] queries =
+            [StoppedControlPlane.ForObjectRestore.IsStoppedQuery, StoppedControlPlane.ForExternalRestore.IsStoppedQuery];
+        foreach (HostSession host in _servers.Select(server => server.Host.ApiServer.Session).Concat(nodes))
+        {
+            try
+            {
+                if (queries.Any((await host.QueryAsync(queries, cancellationToken)).Of))
+                {
+                    context.Events.Warning($"kube-controller-manager is still stopped on {host.HostName}. For the next step, run:"
+                        + CommandText.WithStaging(Topology, context.StagingPath, "Get-EtcdCluster"));
+                }
+            }
+            catch (EtcdHaException e)
+            {
+                context.Events.Warning($"The state of kube-controller-manager is unknown. {e.Message}");
+            }
+        }
+    }
+
     /// <summary>Warns about each API server whose Kubernetes CA is not the snapshot's, as after a new kubeadm init.</summary>
     /// <inheritdoc cref="RequireEncryptionKeysAsync" path="/param"/>
     public async Task WarnAboutOtherCaAsync(IEnumerable<ApiServerHost> stacked, RestoreSource source, CancellationToken cancellationToken)

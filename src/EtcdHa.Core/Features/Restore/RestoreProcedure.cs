@@ -156,14 +156,15 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             new("clean-up", "Delete the working files of the restore")
             {
                 Pending = Change.On(state.Members, $"delete {folder}"),
-                Apply = token =>
+                Apply = async token =>
                 {
                     if (!request.IsCopy)
                     {
                         Context.Events.Warning(state.IsStacked ? stacked.Advice : ApiServers.Advice);
+                        await ApiServers.WarnAboutStoppedAsync(state.IsStacked ? state.Members : [], token);
                     }
 
-                    return Restore.CleanUpAsync(state, Topology, token);
+                    await Restore.CleanUpAsync(state, Topology, token);
                 },
             },
         ])

@@ -176,6 +176,8 @@ public abstract class ClusterCommand : MemberCommand
         }
     }
 
+    private protected bool HasBegunChanges => _unfinished.Values.Any(cluster => cluster.LastPhase is not null);
+
     /// <summary>Runs on the pipeline thread after Ctrl+C, when only the host can still show text.</summary>
     private protected virtual void ReportInterruption()
     {

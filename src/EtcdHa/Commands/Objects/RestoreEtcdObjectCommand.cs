@@ -59,7 +59,6 @@ public sealed class RestoreEtcdObjectCommand : ClusterCommand
     private readonly List<EtcdObjectDifference> _objects = [];
     private readonly ConcurrentQueue<Message> _warningsAfterStop = [];
     private string _snapshotPath = "";
-    private ClusterWork? _cluster;
 
     /// <summary>The results of Compare-EtcdSnapshot. They must all be from the same snapshot and the same cluster.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = nameof(InputObject))]
@@ -124,7 +123,7 @@ public sealed class RestoreEtcdObjectCommand : ClusterCommand
     private protected override bool ChangesClusters => true;
 
     // A prompt that returns late is better than a cluster without a controller manager.
-    private protected override TimeSpan? UndoTimeout => _cluster?.LastPhase is null ? null : TimeSpan.FromMinutes(1);
+    private protected override TimeSpan? UndoTimeout => HasBegunChanges ? TimeSpan.FromMinutes(1) : null;
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new RestoreObjectsRequest();
 
@@ -153,7 +152,6 @@ public sealed class RestoreEtcdObjectCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        _cluster = cluster;
         RestoreRequest source = new([]) { SnapshotPath = _snapshotPath, SourceCluster = SourceCluster, SkipsHashCheck = SkipHashCheck };
         SelectedObject[]? selected = _objects.Count == 0 ? null
             : [.. _objects.DistinctBy(item => item.Key).Select(item => new SelectedObject(item.Key, item.SnapshotRevision))];

@@ -167,6 +167,9 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
 
     private protected override string Activity => "Restoring the cluster";
 
+    // The controller managers must finish their stop before they can be started again.
+    private protected override TimeSpan? UndoTimeout => HasBegunChanges ? TimeSpan.FromMinutes(1) : null;
+
     private protected override void Begin()
     {
         base.Begin();

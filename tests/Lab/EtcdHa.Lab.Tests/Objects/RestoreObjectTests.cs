@@ -381,13 +381,34 @@ public sealed class RestoreObjectTests(EncryptedControlPlane cluster) : IClassFi
         shop.AwaitCollector();
 
         StopAtFirst("replicasets", restore);
-        _folder.Succeed($"{Compare(shop, "-Name other")} | Restore-EtcdObject");
+        Assert.Equal(["ObjectRestoreUnfinished"], _folder.Run($"{Compare(shop, "-Name other")} | Restore-EtcdObject").ErrorIds);
         Assert.Empty(_node.Root("pgrep -x kube-controller || :"));
 
         _folder.Succeed(Unfinished()!.Actions[0].Command);
         shop.AwaitControllers();
         Assert.Equal(uids, shop.Uids());
         Assert.Empty(shop.Kubectl("get configmap unwanted --ignore-not-found"));
+        Assert.Null(Unfinished());
+    }
+
+    [LabFact]
+    public void An_unverified_restore_stays_unfinished_until_a_run_with_the_same_snapshot_covers_its_objects()
+    {
+        var shop = new Shop(_node, "unverified");
+        shop.Kubectl("create namespace unverified");
+        shop.Kubectl("create configmap first");
+        shop.Kubectl("create configmap second");
+        BackUp(shop);
+        _folder.Succeed("$other = T | Backup-EtcdCluster ./other");
+        shop.Kubectl("delete configmap first second");
+
+        ScriptResult impatient = _folder.Run($"{Compare(shop, "-Name first")} | Restore-EtcdObject -HealthTimeout 1");
+        ScriptResult unrelated = _folder.Run("$other | Compare-EtcdSnapshot -Namespace unverified -Name second | Restore-EtcdObject");
+        ScriptResult covering = _folder.Succeed($"{Compare(shop, "-Name second")} | Restore-EtcdObject");
+
+        Assert.Contains("GarbageCollectorUnverified", impatient.ErrorIds);
+        Assert.Equal(["ObjectRestoreUnfinished"], unrelated.ErrorIds);
+        Assert.Equal(["second", "first"], covering.As<EtcdObjectRestore>().Select(row => row.Name));
         Assert.Null(Unfinished());
     }
 
