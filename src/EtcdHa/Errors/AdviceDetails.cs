@@ -1,5 +1,3 @@
-using System.Management.Automation;
-
 namespace EtcdHa.Errors;
 
 /// <summary>The details of an error until it is written. Only the pipeline thread knows the folder that its commands start from.</summary>

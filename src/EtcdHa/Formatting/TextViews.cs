@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Management.Automation;
 using System.Management.Automation.Host;
 using EtcdHa.Async;
 using EtcdHa.Core.Features.Status;

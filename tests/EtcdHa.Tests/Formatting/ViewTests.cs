@@ -219,8 +219,8 @@ public sealed class ViewTests : IDisposable
             Remedy = "End that process.",
         };
         string shown = Show(check);
-        Assert.Matches(@"Error +infra1 +Port +the client port 2379 is held by nc\s*\n +> End that process\.", shown);
-        Assert.Equal(check.Finding, EtcdHa.Formatting.Display.FindingAndRemedy(check with { Severity = EtcdCheckSeverity.Information }));
+        Assert.Matches(@"Error +infra1 +Port +the client port 2379 is held by nc\s*\n +- End that process\.", shown);
+        Assert.DoesNotContain(check.Remedy, Show(check with { Severity = EtcdCheckSeverity.Information }), StringComparison.Ordinal);
     }
 
     [Fact]

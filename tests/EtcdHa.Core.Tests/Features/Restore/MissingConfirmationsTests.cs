@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Restore;
+using EtcdHa.Core.Tests.Configuration.Topology;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 
@@ -14,7 +15,7 @@ public sealed class MissingConfirmationsTests
 
         await MissingConfirmations.AddToAsync([refusal], Request, request => Task.FromResult<EtcdHaException[]>(request switch
         {
-            { LostMembers: [] } => [Error(EtcdError.RestoreHostUnreachable, "infra2")],
+            { LostMembers.Count: 0 } => [Error(EtcdError.RestoreHostUnreachable, "infra2")],
             { MayKeepRevision: false } => [Error(EtcdError.RevisionBumpUnsupported)],
             _ => [],
         }));

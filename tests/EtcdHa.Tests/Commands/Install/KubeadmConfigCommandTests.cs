@@ -1,5 +1,3 @@
-using System.Management.Automation;
-
 namespace EtcdHa.Tests.Commands;
 
 public sealed class KubeadmConfigCommandTests : CommandTest
