@@ -71,8 +71,14 @@ internal static partial class TerminalText
     public static IEnumerable<string> Wrap(string text, int width, int firstColumn = 0)
     {
         string prefix = ListPrefix().Match(text).Value;
+        return Wrap(prefix, text[prefix.Length..], width, firstColumn);
+    }
+
+    /// <summary>Like the other overload, and indents the continuation lines by the length of a prefix.</summary>
+    public static IEnumerable<string> Wrap(string prefix, string text, int width, int firstColumn = 0)
+    {
         string line = prefix;
-        foreach (string word in Word().Matches(Sanitize(text[prefix.Length..])).Select(match => match.Value))
+        foreach (string word in Word().Matches(Sanitize(text)).Select(match => match.Value))
         {
             if (firstColumn + line.Length + word.Length <= width)
             {

@@ -145,10 +145,10 @@ Describe 'A command that is copied from a terminal of 80 columns' {
         Send-Terminal 'Test-EtcdClusterHealth ../prod/etcd.yaml -Quiet' | Should -Match '(?m)^True'
     }
 
-    It 'runs on the host if it comes from <_>' -ForEach 'Get-EtcdCluster', 'Test-EtcdHost -Member infra1 -SkipDiskLatency -Topology' {
+    It 'runs on the host if it comes from a status' {
         Invoke-Lab ssh infra1 "cd /etc/kubernetes/manifests; sudo cp etcd.yaml 'etcd.yaml.before the change of 2027-01-02 $(New-Guid)'"
 
-        $command = Copy-Command (Send-Terminal "$_ ../prod/etcd.yaml") sudo
+        $command = Copy-Command (Send-Terminal 'Get-EtcdCluster ../prod/etcd.yaml') sudo
         Invoke-Lab ssh infra1 $command
 
         $command | Should -Match '\n'

@@ -56,7 +56,7 @@ public sealed class MessageRendererTests
             string[] arguments = Arguments(width);
             string inQuotes = string.Concat(Enumerable.Repeat("it's ", 30));
             string script = Render(
-                ShellSteps.Command($"printf '%s|' {string.Join(' ', arguments.Select(PosixShell.Word))} \"{inQuotes}\""), width);
+                ShellSteps.Command($"printf '%s|' {PosixShell.Join(arguments)} \"{inQuotes}\""), width);
 
             using Process shell = Process.Start(new ProcessStartInfo("sh", ["-c", script]) { RedirectStandardOutput = true })!;
 

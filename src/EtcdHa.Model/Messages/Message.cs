@@ -48,6 +48,11 @@ internal sealed record Message(IReadOnlyList<MessageLine> Lines)
     public Message WithProse(Func<string, int, string> change)
         => new([.. Lines.Select((line, index) => line.Command is null ? new(change(line.Prose, index)) : line)]);
 
+    /// <summary>Returns the prose up to the first command, and then a sentence about where the commands are, if there are any.</summary>
+    public string Summary(string whereCommandsAre) => HasCommands
+        ? $"{new Message([.. Lines.TakeWhile(line => line.Command is null)]).ToString().TrimEnd(':', '.')}. {whereCommandsAre}"
+        : ToString();
+
     /// <summary>Returns the message as an item of a list.</summary>
     public Message AsItem() => WithProse((line, index) => (index == 0 ? "  - " : "    ") + line);
 
@@ -56,6 +61,6 @@ internal sealed record Message(IReadOnlyList<MessageLine> Lines)
     public override int GetHashCode() => Lines[0].GetHashCode();
 
     /// <summary>Returns the text for objects and logs: no line is wrapped, and paths are absolute.</summary>
-    public override string ToString()
-        => TerminalText.Sanitize(string.Join('\n', Lines.Select(line => line.Command is null ? line.Prose : CommandIndent + line.Command)));
+    public override string ToString() => TerminalText.Sanitize(
+        string.Join('\n', Lines.Select(line => line.Command is null ? line.Prose : CommandIndent + line.Command.Text)));
 }

@@ -33,8 +33,6 @@ internal interface IPipeline
     /// <summary>The text must not contain a secret.</summary>
     void WriteDebug(string text);
 
-    void WriteInformation(InformationRecord record);
-
     /// <summary>Shows a message, as Write-Host does.</summary>
     void WriteHost(Message text, string source);
 

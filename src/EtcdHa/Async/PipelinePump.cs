@@ -98,8 +98,6 @@ internal sealed class PipelinePump(PSCmdlet cmdlet, Predicate<object?> tryHold, 
 
     public void WriteDebug(string text) => Post(() => cmdlet.WriteDebug(TerminalText.Sanitize(text)));
 
-    public void WriteInformation(InformationRecord record) => Post(() => cmdlet.WriteInformation(record));
-
     public void WriteProgress(ProgressRecord record) => Post(() =>
     {
         if (record.RecordType == ProgressRecordType.Completed)

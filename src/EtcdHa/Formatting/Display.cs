@@ -84,14 +84,6 @@ public static class Display
     /// <summary>Returns the color for a line of a status. Unlike a plan, a status has no diff: a hyphen starts a parameter.</summary>
     public static string StatusColor(string line) => line.StartsWith("  ! ", StringComparison.Ordinal) ? "Yellow" : "";
 
-    /// <summary>Returns the color for a line of a host check, which starts with its severity.</summary>
-    public static string CheckColor(string line) => line.Split(' ')[0] switch
-    {
-        nameof(EtcdCheckSeverity.Error) => "Red",
-        nameof(EtcdCheckSeverity.Warning) => "Yellow",
-        _ => "",
-    };
-
     /// <summary>
     /// Formats a setting for display. A list is joined with commas, and a setting without a value is shown as <c>default</c>.
     /// </summary>
@@ -210,8 +202,13 @@ public static class Display
     public static IReadOnlyList<string> Plan(EtcdPlan plan, PSHost host)
         => [.. new MessageRenderer(LineWidth(host) ?? int.MaxValue, folder: null).Lines(PlanText.Of(plan))];
 
+    /// <summary>Formats a preflight finding, with the remedy for a warning or an error.</summary>
+    public static string FindingAndRemedy(EtcdHostCheck check)
+        => TwoLines(check.Finding, check.Severity < EtcdCheckSeverity.Warning ? "" : InCell(check.Advice));
+
     /// <summary>Formats a member's reason and remedy as one cell.</summary>
-    public static string ReasonAndRemedy(EtcdMemberStatus member) => TwoLines(member.Reason, InCell(member.Advice));
+    public static string ReasonAndRemedy(EtcdMemberStatus member)
+        => TwoLines(member.Reason, member.Advice.HasCommands ? "Get-EtcdCluster shows the next steps." : member.Remedy);
 
     /// <summary>Formats a quorum decision and its remedy as one cell.</summary>
     public static string TextAndRemedy(EtcdQuorumDecision decision) => TwoLines(decision.Text, InCell(decision.Advice));
@@ -253,7 +250,7 @@ public static class Display
     }
 
     // A command cannot be copied from a cell.
-    private static string InCell(Message remedy) => remedy.HasCommands ? "Get-EtcdCluster shows the next steps." : remedy.ToString();
+    private static string InCell(Message remedy) => remedy.Summary("The Remedy property has the commands.");
 
     // Two wide columns would not fit, and PowerShell would hide the second one.
     private static string TwoLines(string first, string second)

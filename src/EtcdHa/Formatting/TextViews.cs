@@ -19,17 +19,6 @@ public static class TextViews
     public static IReadOnlyList<string> Action(EtcdAction action, PSHost host, PathInfo location)
         => Render(StatusSummary.Step(action).AsItem(), host, location);
 
-    /// <summary>Returns the lines that display a check of a host, with the remedy for a warning or an error.</summary>
-    public static IReadOnlyList<string> HostCheck(EtcdHostCheck check, PSHost host, PathInfo location)
-    {
-        bool showsRemedy = check.Severity >= EtcdCheckSeverity.Warning && !check.Advice.IsEmpty;
-        return
-        [
-            .. Labeled($"{check.Severity,-12}{check.Member}  {check.Check,-15} ", check.Finding, host),
-            .. showsRemedy ? Render(check.Advice.AsItem(), host, location) : [],
-        ];
-    }
-
     /// <summary>The lines for one numbered recovery option: what to do, which data is lost, and the command.</summary>
     public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option, PSHost host, PathInfo location)
     {
@@ -53,7 +42,7 @@ public static class TextViews
             .. option.CommandLine is { } command ? Render("   Command:" + command, host, location) : [],
         ];
 
-        IEnumerable<string> Field(string label, string text) => Labeled($"   {label + ":",-12}", text, host);
+        IEnumerable<string> Field(string label, string text) => TerminalText.Wrap($"   {label + ":",-12}", text, width);
     }
 
     /// <summary>
@@ -73,9 +62,4 @@ public static class TextViews
 
     private static string[] Render(Message message, PSHost host, PathInfo location)
         => [.. new MessageRenderer(Width(host), location.AsFolder()).Lines(message)];
-
-    // A long path is indented less, so that PowerShell does not break it.
-    private static IEnumerable<string> Labeled(string label, string text, PSHost host)
-        => TerminalText.Wrap(text, Math.Max(Width(host) - label.Length, Width(host) / 3))
-            .Select((line, index) => index == 0 ? label + line : line.PadLeft(Math.Min(label.Length + line.Length, Width(host))));
 }

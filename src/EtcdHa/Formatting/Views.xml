@@ -281,14 +281,11 @@
     <Column Tone="true" Width="7">Level</Column>
     <Column WrapsAfter="50">Message</Column>
   </Table>
-  <Text Type="EtcdHostCheck" Color="CheckColor">
-    $_ -is [EtcdHa.EtcdHostCheck] ? [EtcdHa.Formatting.TextViews]::HostCheck($_, $Host, $PWD) : "$_"
-  </Text>
-  <Table Type="EtcdHostCheck" View="Table" Wrap="true">
+  <Table Type="EtcdHostCheck" Wrap="true">
     <Column Tone="true">Severity</Column>
     <Column>Member</Column>
     <Column>Check</Column>
-    <Column WrapsAfter="39">Finding</Column>
+    <Column WrapsAfter="39" Row="FindingAndRemedy">Finding</Column>
   </Table>
   <Table Type="EtcdFileCheck" Group="Member" Wrap="true">
     <Column Tone="true">Passed</Column>

@@ -172,7 +172,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
 
         string action = _staging.Ca.KeyMissing(_topology with { Path = _temporary["etcd.yaml"] }, Infra0, []).RecommendedAction;
 
-        Assert.Contains($"with: Import-EtcdTopology '{_staging.TopologyPath}' | Import-EtcdCluster", action, StringComparison.Ordinal);
+        Assert.Contains($"  Import-EtcdTopology '{_staging.TopologyPath}' | Import-EtcdCluster", action, StringComparison.Ordinal);
         Assert.DoesNotContain("etcd.yaml", action, StringComparison.Ordinal);
     }
 

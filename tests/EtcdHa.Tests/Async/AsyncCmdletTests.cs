@@ -56,7 +56,7 @@ public sealed class AsyncCmdletTests : IDisposable
             pipeline.WriteVerbose("verbose");
             pipeline.WriteDebug("debug");
             pipeline.WriteWarning("warning");
-            pipeline.WriteInformation(new InformationRecord("information", "test"));
+            pipeline.WriteHost("information", "test");
             pipeline.WriteProgress(new ProgressRecord(7, "activity", "status") { RecordType = ProgressRecordType.Completed });
             pipeline.WriteError(ErrorRecords.From(new EtcdTopologyException(EtcdError.SshTargetInvalid, "x"), "x"));
             return Task.CompletedTask;
@@ -64,7 +64,7 @@ public sealed class AsyncCmdletTests : IDisposable
         Assert.Contains("verbose", result.Verbose);
         Assert.Contains("debug", result.Debug);
         Assert.Contains("warning", result.Warnings);
-        Assert.Equal("information", Assert.Single(result.Information).MessageData);
+        Assert.Equal("information", Assert.Single(result.Information).ToString());
         Assert.Single(result.Progress, record => record.ActivityId == 7);
         Assert.Equal("SshTargetInvalid,EtcdHa.Tests.Async.InvokePumpCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
     }

@@ -39,11 +39,11 @@ public sealed class ParameterTests : IDisposable
     [InlineData("ECDSA-P384", EtcdKeyAlgorithm.EcdsaP384)]
     [InlineData("EcdsaP256", EtcdKeyAlgorithm.EcdsaP256)]
     public void A_key_algorithm_is_accepted_by_its_kubeadm_name_or_its_enum_name(string text, EtcdKeyAlgorithm expected) =>
-        Assert.Equal(expected, _session.Invoke($"Test-Parameter -EncryptionAlgorithm '{text}'").RequireNoErrors().Output[0].BaseObject);
+        Assert.Equal(expected, _session.Invoke($"Test-Parameter -KeyAlgorithm '{text}'").RequireNoErrors().Output[0].BaseObject);
 
     [Fact]
     public void An_invalid_key_algorithm_is_refused_and_the_error_lists_the_valid_names() =>
-        Assert.Contains("ECDSA-P256", Refusal("Test-Parameter -EncryptionAlgorithm DSA"));
+        Assert.Contains("ECDSA-P256", Refusal("Test-Parameter -KeyAlgorithm DSA"));
 
     [Theory]
     [InlineData("8760h", "365.00:00:00")]

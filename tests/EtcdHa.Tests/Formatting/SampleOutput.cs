@@ -82,7 +82,7 @@ internal static class SampleOutput
         "Target" => "/etc/kubernetes/pki/etcd/healthcheck-client.key",
         "Image" => "registry.k8s.io/etcd:3.6.14-0",
         "Repository" => "registry.k8s.io/etcd",
-        "Subject" => "CN=etcd-ca",
+        "Subject" or "Issuer" => "CN=etcd-ca",
         "Action" => "Create directory",
         "Type" => "ecdsa-sha2-nistp256",
         "ResourceType" => "certificates.cert-manager.io",

@@ -164,11 +164,12 @@ public sealed class ViewTests : IDisposable
         Assert.Equal(
             """
             cluster
+              host: infra1 (ubuntu@10.0.0.7), kubelet v1.33.13, etcd is running
               image: registry.k8s.io/etcd:3.5.36-0
               data: /var/lib/etcd
               staging folder: /s
 
-            infra1 (ubuntu@10.0.0.7), kubelet v1.33.13, etcd is running
+            infra1
               ~ /etc/kubernetes/manifests/etcd.yaml (root:root 0600): content differs
                   etcd on infra1 restarts; 2 of 3 stay, quorum 2
                   @@ -1,1 +1,1 @@
@@ -219,8 +220,8 @@ public sealed class ViewTests : IDisposable
             Remedy = "End that process.",
         };
         string shown = Show(check);
-        Assert.Matches(@"Error +infra1 +Port +the client port 2379 is held by nc\s*\n +- End that process\.", shown);
-        Assert.DoesNotContain(check.Remedy, Show(check with { Severity = EtcdCheckSeverity.Information }), StringComparison.Ordinal);
+        Assert.Matches(@"Error +infra1 +Port +the client port 2379 is held by nc\s*\n +> End that process\.", shown);
+        Assert.Equal(check.Finding, EtcdHa.Formatting.Display.FindingAndRemedy(check with { Severity = EtcdCheckSeverity.Information }));
     }
 
     [Fact]

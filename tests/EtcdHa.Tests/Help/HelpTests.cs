@@ -123,7 +123,7 @@ public sealed partial class HelpTests : IDisposable
         PSObject help = Help("New-EtcdSshTarget");
         Dictionary<string, object> parameters = Items(Property(help, "parameters"), "parameter").ToDictionary(p => Text(p, "name"));
         Assert.Equal("22", Text(parameters["Port"], "defaultValue"));
-        Assert.Equal("ComputerName", Text(parameters["HostName"], "aliases"));
+        Assert.Equal("Host, ComputerName", Text(parameters["HostName"], "aliases"));
         Assert.Equal("0", Text(parameters["HostName"], "position"));
         Assert.Equal("True (ByValue, ByPropertyName)", Text(parameters["HostName"], "pipelineInput"));
         Assert.Equal(

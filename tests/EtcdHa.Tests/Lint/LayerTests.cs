@@ -48,7 +48,7 @@ public sealed partial class LayerTests
 
     [Theory]
     [InlineData("src/EtcdHa/Commands")]
-    [InlineData("src/EtcdHa.Model", "Errors")]
+    [InlineData("src/EtcdHa.Model", "Errors", "Messages")]
     [InlineData("tests/EtcdHa.Core.Tests/Features")]
     [InlineData("tests/EtcdHa.Tests/Commands")]
     [InlineData("tests/Lab/EtcdHa.Lab.Tests", "Causes", "Lab", "Profiles", "Rescue", "Runbooks", "Sequences", "Slow")]

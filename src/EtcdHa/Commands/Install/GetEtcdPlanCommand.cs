@@ -65,7 +65,7 @@ public sealed class GetEtcdPlanCommand : ClusterCommand
             Settings = cluster.Context.Settings with { IsDryRun = true },
             Events = cluster.Events with
             {
-                Warning = text => warnings.Add(text.HasCommands ? $"{text.Lines[0].Prose} see Test-EtcdHost." : text.ToString()),
+                Warning = text => warnings.Add(text.Summary("Install-EtcdCluster -WhatIf shows the commands.")),
                 HostFailed = (_, error) => warnings.Add(error.Message),
             },
         };

@@ -41,7 +41,7 @@ internal sealed class ModelOperator(ModelCluster model, ClusterFacts facts)
         {
             "" when Says(action, "/restore/mark") => EndRestore(action),
             "" when Says(action, "Before any other member starts") => StopEmptyVoter(Indexes(action.Members)),
-            "" when model.IsStacked && Says(action, "sudo ") => OnNodes(action),
+            "" when model.IsStacked && Says(action, "sudo ") && !Says(action, " member remove ") => OnNodes(action),
             "" when model.IsStacked && Says(action, "-Address") => RestoreOnNewHosts(),
             "" => Manual(finding, action, hostsReturn),
             "Import-EtcdCluster" => Refresh(),

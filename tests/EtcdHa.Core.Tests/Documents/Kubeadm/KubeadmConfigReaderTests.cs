@@ -153,7 +153,7 @@ public sealed class KubeadmConfigReaderTests
         EtcdTopologyException error =
             Refused($"apiVersion: kubeadm.k8s.io/{api}\nkind: ClusterConfiguration\n", "KubeadmConfigApiVersionTooOld");
 
-        Wording.Mentions(error.RecommendedAction, $"kubeadm {kubeadm}", "'kubeadm config migrate");
+        Wording.Mentions(error.RecommendedAction, $"kubeadm {kubeadm}", "kubeadm config migrate");
     }
 
     [Theory]

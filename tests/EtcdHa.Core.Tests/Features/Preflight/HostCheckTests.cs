@@ -43,8 +43,12 @@ public sealed class HostCheckTests
     public void The_source_address_must_be_a_SAN_of_the_peer_certificate(string source, string? san, EtcdCheckSeverity? expected)
     {
         CheckSubject subject = Subject(change: topology => topology with { PeerCertSans = san is null ? [] : [san] });
+        var answer = Facts($"address|10.0.0.6\naddress|10.0.0.106\nsource|{source}") with
+        {
+            Files = new SourceAddressCheck().Query(subject).Needs.SelectMany(need => need.Files).ToDictionary(f => f, _ => (string?)null),
+        };
 
-        var results = new SourceAddressCheck().Evaluate(subject, Facts($"address|10.0.0.6\naddress|10.0.0.106\nsource|{source}"));
+        IEnumerable<CheckResult> results = new SourceAddressCheck().Evaluate(subject, answer);
 
         Assert.Equal(expected, results.SingleOrDefault()?.Severity);
     }
@@ -169,7 +173,7 @@ public sealed class HostCheckTests
     {
         CheckResult result = Assert.Single(new KubeletCheck().Evaluate(Subject(), Facts("", Looping with { LoadState = "masked" })));
         Assert.Equal("KubeletMasked", result.ErrorId);
-        Wording.Mentions(result.Remedy, "'systemctl unmask kubelet'");
+        Wording.Mentions(result.Remedy, "sudo systemctl unmask kubelet");
     }
 
     [Theory]

@@ -234,10 +234,17 @@ public sealed class ClusterStatusTests
         ClusterFacts facts = Facts(Quorum("SSS"));
         EtcdFinding finding = Of(Quorum("SNN")).Findings.First(found => found.Actions.Any(action => action.Command.Length > 0));
         string command = finding.Actions.First(action => action.Command.Length > 0).Command;
-        EtcdClusterStatus status = ClusterStatus.Of(facts) with { Findings = [finding], Notes = [$"A file is missing. {command}"] };
+        EtcdFinding note = finding with
+        {
+            Severity = EtcdFindingSeverity.Info,
+            Member = null,
+            Evidence = "A file is missing",
+            Actions = [new() { Description = "Look.", Command = command }],
+        };
+        EtcdClusterStatus status = ClusterStatus.Of(facts) with { Findings = [note] };
 
         Assert.Equal(
-            ["  - A file is missing.", $"      {command}"],
+            ["  - A file is missing. Look.", $"      {command}"],
             StatusSummary.Of(status).ToString().Split('\n').SkipWhile(line => line != "Notes").Skip(1).Take(2));
     }
 

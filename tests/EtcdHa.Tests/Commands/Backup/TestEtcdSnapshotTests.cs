@@ -17,6 +17,7 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     [InlineData("Get-ChildItem *.db | Test-EtcdSnapshot")]
     [InlineData("'copied.db', 'good.db', 'text.db' | Test-EtcdSnapshot")]
     [InlineData("Test-EtcdSnapshot -LiteralPath copied.db, good.db, text.db")]
+    [InlineData("Test-EtcdSnapshot -BackupPath .")]
     [InlineData("Test-EtcdSnapshot *.db | Test-EtcdSnapshot")]
     public void Each_file_gives_one_result_with_its_integrity(string script)
         => Assert.Equal(
@@ -25,7 +26,7 @@ public sealed class TestEtcdSnapshotTests : CommandTest
                 ("good.db", EtcdSnapshotIntegrity.Verified),
                 ("text.db", EtcdSnapshotIntegrity.Invalid),
             ],
-            All<EtcdSnapshot>(script).Select(s => (Path.GetFileName(s.Path), s.Integrity)).Order());
+            Session.Invoke(script).As<EtcdSnapshot>().Select(s => (Path.GetFileName(s.Path), s.Integrity)).Order());
 
     [Fact]
     public void Quiet_is_true_only_if_all_snapshots_are_verified()
@@ -73,7 +74,7 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     public void An_unreadable_file_is_an_error_and_the_other_files_are_still_checked()
     {
         Directory.CreateDirectory(Folder["folder.db"]);
-        Refusal("Test-EtcdSnapshot folder.db", "SnapshotUnreadable", "TestEtcdSnapshot");
+        Refusal("Test-EtcdSnapshot folder.db", "BackupFolderEmpty", "TestEtcdSnapshot");
         Assert.Single(Session.Invoke("Test-EtcdSnapshot missing.db, good.db").Output);
     }
 }

@@ -6,7 +6,7 @@ namespace EtcdHa.Tests.Commands;
 public sealed class CaKeySecretTests : CommandTest
 {
     private const string KeyFile = "etcd-staging/pki/etcd/ca.key";
-    private const string Import = "Import-EtcdCertificateAuthority ./etcd-staging/pki/etcd/ca.crt";
+    private const string Import = "Import-EtcdCertificateAuthority ./etcd-staging/pki/etcd/ca.crt -StagingPath ./etcd-staging";
 
     private readonly string _key;
 

@@ -25,11 +25,11 @@ public sealed class RepeatedExportTests : CommandTest
     [Fact]
     public void Another_cluster_replaces_the_identity_only_with_Force_and_a_warning()
     {
-        const string Export = "New-EtcdTopology x=10.0.1.6 -Name test 3>$null | Export-EtcdTopology ./etcd.yaml";
+        const string Export = "New-EtcdTopology x=10.0.1.6 -Name test | Export-EtcdTopology ./etcd.yaml";
         Refusal(Export, "FileAlreadyExists", "ExportEtcdTopology");
 
         ScriptResult result = Run($"{Export} -Force");
 
-        Wording.Mentions(Assert.Single(result.Warnings), ClusterId);
+        Wording.Mentions(result.Warnings[^1], ClusterId);
     }
 }

@@ -89,8 +89,8 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
             Run(
                 "$target = New-EtcdSshTarget 127.0.0.1 -Port $listener.LocalEndpoint.Port -UserName admin -IdentityFile ./id_rsa "
                 + "-KnownHostsFile ./known_hosts -ConnectTimeout 10m");
-            EtcdEndpointHealth[] rows =
-                All<EtcdEndpointHealth>("$topology | Test-EtcdClusterHealth -From $target -Client ApiServer -ResponseTimeout 1");
+            EtcdEndpointHealth[] rows = All<EtcdEndpointHealth>(
+                "$topology | Test-EtcdClusterHealth -From $target -Client ApiServer -ResponseTimeout 1 -ErrorAction Ignore");
             Assert.Equal(3, rows.Length);
             Assert.All(rows, row => Assert.Equal(
                 (false, $"no answer within 1 s (SSH connection to admin@{silent})", $"admin@{silent}"),

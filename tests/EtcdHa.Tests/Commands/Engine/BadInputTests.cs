@@ -8,6 +8,8 @@ namespace EtcdHa.Tests.Commands;
 /// <summary>Invalid input that is detected without a host. Each case has its own error ID, and writes nothing.</summary>
 public sealed class BadInputTests : CommandTest
 {
+    private const string ImportCa = "Import-EtcdCertificateAuthority -StagingPath ./etcd-staging";
+
     [Theory]
     [InlineData("infra_0 10.0.0.6", "MemberNameInvalid", "infra_0")]
     [InlineData("Infra0 10.0.0.6", "MemberNameInvalid", "Infra0")]
@@ -122,16 +124,20 @@ public sealed class BadInputTests : CommandTest
     {
         Make(isCa: false, DateTimeOffset.UtcNow.AddDays(1));
         ErrorRecord error = Expect(
-            "Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateNotCa", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
+            $"{ImportCa} ./ca.crt ./ca.key", "CertificateNotCa", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
         Assert.Equal(ErrorCategory.InvalidData, error.CategoryInfo.Category);
     }
+
+    [Fact]
+    public void A_CA_without_a_topology_or_a_staging_folder_is_refused()
+        => Refusal("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CaDestinationMissing", "ImportEtcdCertificateAuthority");
 
     [Fact]
     public void Fault13_An_expired_CA_is_refused()
     {
         Make(isCa: true, DateTimeOffset.UtcNow.AddMinutes(-1));
         Expect(
-            "Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateExpired", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
+            $"{ImportCa} ./ca.crt ./ca.key", "CertificateExpired", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
     }
 
     [Fact]
@@ -141,7 +147,7 @@ public sealed class BadInputTests : CommandTest
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         Folder.Write("ca.key", other.ExportPkcs8PrivateKeyPem());
         Expect(
-            "Import-EtcdCertificateAuthority ./ca.crt ./ca.key",
+            $"{ImportCa} ./ca.crt ./ca.key",
             "CertificateKeyMismatch",
             "ImportEtcdCertificateAuthority",
             Folder["ca.crt"]);
@@ -153,7 +159,7 @@ public sealed class BadInputTests : CommandTest
     public void A_missing_or_unreadable_certificate_file_is_refused(string path, string errorId, string named)
     {
         Folder.Write("text.crt", "hello");
-        Expect($"Import-EtcdCertificateAuthority {path}", errorId, "ImportEtcdCertificateAuthority", named);
+        Expect($"{ImportCa} {path}", errorId, "ImportEtcdCertificateAuthority", named);
     }
 
     [Fact]
@@ -161,9 +167,9 @@ public sealed class BadInputTests : CommandTest
     {
         Run(Stage);
         Make(isCa: true, DateTimeOffset.UtcNow.AddDays(1));
-        Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CaAlreadyExists", "ImportEtcdCertificateAuthority", "ca.crt");
+        Expect($"{ImportCa} ./ca.crt ./ca.key", "CaAlreadyExists", "ImportEtcdCertificateAuthority", "ca.crt");
         Assert.Equal(
-            EtcdChange.Updated, One<EtcdCertificateAuthority>("Import-EtcdCertificateAuthority ./ca.crt ./ca.key -ReplaceCa").Status);
+            EtcdChange.Updated, One<EtcdCertificateAuthority>($"{ImportCa} ./ca.crt ./ca.key -ReplaceCa").Status);
     }
 
     [Theory]

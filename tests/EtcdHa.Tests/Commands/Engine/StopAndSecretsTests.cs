@@ -38,8 +38,8 @@ public sealed class StopAndSecretsTests : CommandTest
             "$topology | Export-EtcdTopology ./etcd.yaml -PassThru -Verbose -Debug",
             "$topology | New-EtcdKubeadmConfig -Verbose -Debug",
             "$topology | New-EtcdCertificateAuthority -StagingPath other -Verbose -Debug",
-            "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key -Verbose -Debug",
-            "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt -Verbose -Debug "
+            "Import-EtcdCertificateAuthority -StagingPath etcd-staging ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key -Verbose -Debug",
+            "Import-EtcdCertificateAuthority -StagingPath etcd-staging ./other/pki/etcd/ca.crt -Verbose -Debug "
                 + "-Key (Get-Content ./other/pki/etcd/ca.key -Raw | ConvertTo-SecureString -AsPlainText)",
             "$topology | New-EtcdCertificateSet -Verbose -Debug",
             "$topology | New-EtcdCertificateSet -Reissue -Verbose -Debug",

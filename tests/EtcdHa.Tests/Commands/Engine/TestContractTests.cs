@@ -6,10 +6,8 @@ namespace EtcdHa.Tests.Commands;
 /// <summary>What all cmdlets with the verb Test have in common.</summary>
 public sealed class TestContractTests : CommandTest
 {
-    // Nothing listens on these ports.
-    private const string Setup = """
-        $topology = 0..2 | ForEach-Object { New-EtcdMember "infra$_" "127.0.0.$($_ + 1)" -SshTarget "127.0.0.1:$($_ + 1)" } |
-            New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 -ClientPort 4
+    private const string Setup = $"""
+        $topology = {WithoutSsh}
         $null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet
         'no snapshot' | Set-Content a.db, b.db
         """;
@@ -17,7 +15,7 @@ public sealed class TestContractTests : CommandTest
     public TestContractTests() => Run(Setup);
 
     public static TheoryData<string> FailingTests { get; } =
-        ["$topology | Test-EtcdHost", "$topology | Test-EtcdClusterHealth", "'a.db', 'b.db' | Test-EtcdSnapshot"];
+        ["$topology | Test-EtcdHost", "$topology | Test-EtcdClusterHealth -ThroughSsh", "'a.db', 'b.db' | Test-EtcdSnapshot"];
 
     [Theory]
     [MemberData(nameof(FailingTests))]

@@ -24,7 +24,7 @@ public sealed class WhatIfTests : CommandTest
         { "$topology | New-EtcdStaticPodManifest", "infra1", "Write etcd.yaml" },
         { "$topology | New-EtcdExternalConfig ./kubeadm-config.yaml", "kubeadm-config.yaml", "Write etcd.external" },
         {
-            "Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key",
+            "$topology | Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key",
             "etcd-staging",
             "Import the certificate authority"
         },
@@ -54,7 +54,7 @@ public sealed class WhatIfTests : CommandTest
     public void WhatIf_on_a_local_step_describes_the_change_and_writes_nothing(string step, string target, string effect)
     {
         Run(
-            $"$topology = {Topology}; $null = $topology | New-EtcdCertificateSet -StagingPath other; "
+            $"$topology = {Topology}; $null = $topology | New-EtcdCertificateSet -StagingPath other 6>$null; "
             + $"(New-Item -ItemType Directory ./other/.old.cluster.part).LastWriteTime = '2020-01-01'");
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run(step + " -WhatIf").Output);

@@ -48,7 +48,9 @@ public sealed class GuidePipelineTests : CommandTest
     public void Only_cmdlets_that_change_nothing_default_to_the_topology_file_in_the_current_location()
     {
         Assert.Equal(3, Assert.Single(All<EtcdClusterStatus>("Get-EtcdCluster -SkipHostCheck -Timeout 1")).Topology.Members.Count);
-        Assert.Empty(All<string>("""
+
+        // A drill without a topology takes the one in the backup.
+        Assert.Equal(["New-EtcdDrillCluster"], All<string>("""
             Get-Command -Noun Etcd* -ParameterName Topology | Where-Object { $_.Parameters.ContainsKey('WhatIf') } |
                 Where-Object { -not ($_.Parameters.Topology.ParameterSets.Values.IsMandatory -contains $true) } |
                 Where-Object { $_.ImplementingType.IsSubclassOf([EtcdHa.Commands.MemberCommand]) } | ForEach-Object Name

@@ -11,11 +11,11 @@ public sealed class TestEtcdHostTests : CommandTest
         + "| New-EtcdTopology;";
 
     [Fact]
-    public void Fault01_Each_unreachable_host_is_a_result_with_a_reason_and_a_remedy_instead_of_an_error()
+    public void Fault01_Each_unreachable_host_is_a_result_with_a_reason_and_a_remedy()
     {
-        ScriptResult result = Run(Unreachable + "$topology | Test-EtcdHost");
+        ScriptResult result = Session.Invoke(Unreachable + "$topology | Test-EtcdHost");
 
-        Assert.Empty(result.Errors);
+        Assert.Equal(["TestFailed"], result.ErrorIds);
         EtcdHostCheck[] rows = [.. result.Output.Select(o => (EtcdHostCheck)o.BaseObject)];
         Assert.Equal(["infra0", "infra1", "infra2"], rows.Select(r => r.Member.Name));
         Assert.All(rows, r => Assert.True(
@@ -38,7 +38,7 @@ public sealed class TestEtcdHostTests : CommandTest
             ["infra1"],
             Run(
                 Unreachable
-                + "$topology | Test-EtcdHost -Member infra1 | Where-Object { $_.Severity -ge 'Warning' } "
+                + "$topology | Test-EtcdHost -Member infra1 -ErrorAction Ignore | Where-Object { $_.Severity -ge 'Warning' } "
                 + "| ForEach-Object { $_.Member.Name }")
                 .Output.Select(o => o.ToString()));
 }

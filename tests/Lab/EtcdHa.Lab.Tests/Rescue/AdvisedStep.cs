@@ -28,11 +28,7 @@ internal sealed partial record AdvisedStep(EtcdAction Action)
     public bool HasShellCommands => ShellAdvice.CommandsIn(Action.Description).Length > 0;
 
     /// <summary>False for a step such as "Check the network", which the operator only reads.</summary>
-    public bool CanBePerformed
-        => Action.Command.Length > 0 || HasShellCommands || QuotedCommand is not null || AsksForNewHosts || AsksToManageKubelet;
-
-    /// <summary>The shell command in a sentence such as "Run 'systemctl start etcd' on the host"; null if there is none.</summary>
-    public string? QuotedCommand => FirstGroup(RunOnHost());
+    public bool CanBePerformed => Action.Command.Length > 0 || HasShellCommands || AsksForNewHosts || AsksToManageKubelet;
 
     /// <summary>The member whose data a restore keeps; null if the source is a snapshot.</summary>
     public string? SourceMember => Action.Parameters.GetValueOrDefault("FromMember") as string ?? FirstGroup(DataDirectoryOf());
@@ -45,9 +41,6 @@ internal sealed partial record AdvisedStep(EtcdAction Action)
     public bool Says(string words) => Action.ToString().Contains(words, StringComparison.OrdinalIgnoreCase);
 
     public override string ToString() => $"[{Action.Condition}] {Action}";
-
-    [GeneratedRegex("[Rr]un '(?<value>(systemctl|kill) [^']+)' on ", RegexOptions.ExplicitCapture, 1000)]
-    private static partial Regex RunOnHost();
 
     [GeneratedRegex(@"from the data directory of (?<value>\w+)", RegexOptions.None, 1000)]
     private static partial Regex DataDirectoryOf();

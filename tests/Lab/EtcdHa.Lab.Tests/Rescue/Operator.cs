@@ -53,7 +53,7 @@ internal sealed class Operator(
         if (step.AsksToManageKubelet)
         {
             _folder.Succeed("(Get-Content ./etcd.yaml) -notmatch '^unmanaged:|^ *- Kubelet$' | Set-Content ./etcd.yaml");
-            return Run(step.Action.Description.Split("Then run: ")[1]);
+            return Run(step.Action.Description.Split("Then run:")[1]);
         }
 
         if (step.Action.Command.Length > 0)
@@ -64,17 +64,10 @@ internal sealed class Operator(
         if (step.AsksForNewHosts)
         {
             SetUpNewHosts(cluster.Dead);
-        }
-        else if (step.HasShellCommands)
-        {
-            return FollowInstructions(step, topology);
-        }
-        else
-        {
-            RunOnHosts(HostsOf(step), step.QuotedCommand!);
+            return null;
         }
 
-        return null;
+        return FollowInstructions(step, topology);
     }
 
     public void DoByHand(EtcdAction step, string script)

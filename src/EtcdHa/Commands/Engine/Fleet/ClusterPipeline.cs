@@ -43,8 +43,6 @@ internal sealed class ClusterPipeline(
 
     public void WriteDebug(string text) => pipeline.WriteDebug(Named(text));
 
-    public void WriteInformation(InformationRecord record) => pipeline.WriteInformation(record);
-
     public void WriteHost(Message text, string source) => pipeline.WriteHost(Prefix + text, source);
 
     public void WriteProgress(ProgressRecord record)

@@ -68,7 +68,7 @@ public sealed class FleetTests() : CommandTest(typeof(InvokeFleetCommand))
         ScriptResult result = Invoke(Command + "-Verbose", (name, pipeline, _) =>
         {
             pipeline.WriteWarning(name);
-            pipeline.WriteInformation(new(new HostInformationMessage { Message = name }, "test"));
+            pipeline.WriteHost(name, "test");
             Exception error = name switch
             {
                 "c2" => new InvalidOperationException("bug"),
