@@ -129,6 +129,7 @@ $tiers = @{
         integration   = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
         kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob kubernetes ($integration + '-class', '*.RealKubernetesTests') } }
         kills         = @{ Needs = 'lab'; Jobs = { New-LabJob kills ($integration + '-class', '*.InterruptionTests') } }
+        readme        = @{ Needs = 'lab', 'pester'; Jobs = { New-PesterJob readme '-Readme' } }
 
         # This part also takes any other lab test that is marked [Integration].
         sequences     = @{

@@ -15,6 +15,9 @@ Runs only the tests with the tag Core. The module is imported from the package f
 .PARAMETER Examples
 Runs only the examples of the help, which are otherwise left out.
 
+.PARAMETER Readme
+Runs only the tests with the tag Readme, which are otherwise left out.
+
 .PARAMETER Wine
 Runs only the tests with the tag Wine, which are otherwise left out. Run "tests/Lab/lab fetch wine" first.
 
@@ -33,6 +36,7 @@ param(
     [Parameter(Mandatory)] [string] $Package,
     [Parameter(ParameterSetName = 'Core')] [switch] $Core,
     [Parameter(ParameterSetName = 'Examples')] [switch] $Examples,
+    [Parameter(ParameterSetName = 'Readme')] [switch] $Readme,
     [Parameter(ParameterSetName = 'Wine')] [switch] $Wine,
     [string] $PowerShellVersion,
     [string] $SkipReason,
@@ -58,7 +62,7 @@ Import-Module $Pester
 $configuration = New-PesterConfiguration
 $configuration.Run.PassThru = $true
 $configuration.Output.Verbosity = 'Detailed'
-$tag = if ($Core) { 'Core' } elseif ($Examples) { 'Examples' } elseif ($Wine) { 'Wine' }
+$tag = if ($Core) { 'Core' } elseif ($Examples) { 'Examples' } elseif ($Readme) { 'Readme' } elseif ($Wine) { 'Wine' }
 if ($tag) {
     # Discovery takes seconds in the files that read all the help.
     $configuration.Run.Path = @((Select-String "-Tag $tag" "$PSScriptRoot/*.Tests.ps1" -List).Path)
@@ -66,7 +70,7 @@ if ($tag) {
 }
 else {
     $configuration.Run.Path = $PSScriptRoot
-    $configuration.Filter.ExcludeTag = 'Examples', 'Wine'
+    $configuration.Filter.ExcludeTag = 'Examples', 'Readme', 'Wine'
 }
 
 if ($ResultPath) {

@@ -7,17 +7,20 @@ BeforeAll {
     if (-not (Test-InsideLab)) { return }
 
     Invoke-Lab reset
-    $root = (New-Item -ItemType Directory (Join-Path $TestDrive ('a long path, ' * 6 + "that's it"))).FullName
-    $null = New-Item -ItemType Directory "$root/prod", "$root/elsewhere", "$TestDrive/.ssh"
-    Copy-Item $env:ETCDHA_LAB_KEY, $env:ETCDHA_LAB_KNOWN_HOSTS "$TestDrive/.ssh"
+
+    # Pester would delete the files in TestDrive after each block.
+    $temporary = [IO.Directory]::CreateTempSubdirectory('etcdha-readme-').FullName
+    $root = (New-Item -ItemType Directory (Join-Path $temporary ('a long path, ' * 6 + "that's it"))).FullName
+    $null = New-Item -ItemType Directory "$root/prod", "$root/elsewhere", "$temporary/.ssh"
+    Copy-Item $env:ETCDHA_LAB_KEY, $env:ETCDHA_LAB_KNOWN_HOSTS "$temporary/.ssh"
     $program, $first = Get-PowerShellCommand
-    $shell = @("HOME=$TestDrive", $program) + $first + '-NoProfile'
+    $shell = @("HOME=$temporary", $program) + $first + '-NoProfile'
     $start = "Import-Module '$((Get-Module EtcdHa).ModuleBase)/EtcdHa.psd1'; `$ConfirmPreference = 'None'"
 
     # Returns the exit code and the output of a script that has its own process.
     function Invoke-Script([string] $Code, [string] $Folder = 'prod') {
-        Set-Content "$TestDrive/script.ps1" $start, '$ErrorActionPreference = "Stop"', $Code
-        $output = env -C "$root/$Folder" @shell -NonInteractive -File "$TestDrive/script.ps1" 2>&1 | Out-String
+        Set-Content "$temporary/script.ps1" $start, '$ErrorActionPreference = "Stop"', $Code
+        $output = env -C "$root/$Folder" @shell -NonInteractive -File "$temporary/script.ps1" 2>&1 | Out-String
         @{ ExitCode = $LASTEXITCODE; Output = $output }
     }
 
@@ -32,7 +35,11 @@ BeforeAll {
     }
 }
 
-Describe 'The blocks of the README as one script' {
+AfterAll {
+    if ($temporary) { Remove-Item $temporary -Recurse -Force }
+}
+
+Describe 'The blocks of the README as one script' -Tag Readme {
     BeforeAll {
         if (-not (Test-InsideLab)) { return }
 
@@ -43,8 +50,8 @@ Describe 'The blocks of the README as one script' {
         $blocks = [regex]::Matches($page, '(?s)(?<=```powershell\n).*?(?=```)|(?<=`)Backup-EtcdCluster [^`]*').Value
         $describe, $rest = $blocks -notmatch 'Restore-EtcdObject'
         $script = @($describe, 'Import-EtcdCertificateAuthority ../ca.crt ../ca.key -Topology ./etcd.yaml') + $rest -join "`n"
-        $null = $lab | New-EtcdCertificateAuthority -StagingPath "$TestDrive/company" 6>$null
-        Copy-Item "$TestDrive/company/pki/etcd/ca.*" $root
+        $null = $lab | New-EtcdCertificateAuthority -StagingPath "$temporary/company" 6>$null
+        Copy-Item "$temporary/company/pki/etcd/ca.*" $root
     }
 
     BeforeEach { Assert-InsideLab }
@@ -88,20 +95,20 @@ Describe 'The blocks of the README as one script' {
 
         (Invoke-Script 'Get-EtcdPlan ./etcd.yaml').Output | Should -Match 'server\.crt'
         Get-HostState | Should -Be $before
-        Assert-Script 'Install-EtcdCluster ./etcd.yaml -StabilityPeriod 0; exit -not (Get-EtcdPlan ./etcd.yaml).IsEmpty'
+        Assert-Script 'Install-EtcdCluster ./etcd.yaml; exit -not (Get-EtcdPlan ./etcd.yaml).IsEmpty'
 
         "$(Invoke-Lab ssh infra2 'sudo openssl x509 -text -in /etc/kubernetes/pki/etcd/server.crt')" | Should -Match 'etcd\.example\.com'
     }
 }
 
-Describe 'A command that is copied from a terminal of 80 columns' {
+Describe 'A command that is copied from a terminal of 80 columns' -Tag Readme {
     BeforeAll {
         if (-not (Test-InsideLab)) { return }
 
-        function Invoke-Tmux { tmux -u -S "$TestDrive/tmux" @args }
+        function Invoke-Tmux { tmux -u -S "$temporary/tmux" @args }
 
         function Wait-Prompt([int] $Number) {
-            foreach ($attempt in 1..600) {
+            foreach ($attempt in 1..400) {
                 $screen = Invoke-Tmux capture-pane -p | Out-String
                 if ($screen -match "(?m)^$Number>") { return $screen -replace "(?ms)\A.*^$($Number - 1)>" }
                 Start-Sleep -Milliseconds 200
@@ -111,8 +118,8 @@ Describe 'A command that is copied from a terminal of 80 columns' {
 
         # Pastes one command, and returns what the screen shows from its prompt on.
         function Send-Terminal([string] $Text) {
-            $Text | Set-Content "$TestDrive/pasted"
-            Invoke-Tmux load-buffer "$TestDrive/pasted"
+            $Text | Set-Content "$temporary/pasted"
+            Invoke-Tmux load-buffer "$temporary/pasted"
             Invoke-Tmux paste-buffer
             Wait-Prompt (++$terminal.Prompts)
         }
@@ -125,7 +132,7 @@ Describe 'A command that is copied from a terminal of 80 columns' {
         }
 
         $terminal = @{ Prompts = 1 }
-        $prompt = '$ProgressPreference = "Ignore"; function prompt { "$((++$global:prompts))> " }'
+        $prompt = '$ProgressPreference = "Ignore"; function prompt { "$((Get-History).Count + 1)> " }'
         Invoke-Tmux -f /dev/null new-session -d -x 80 -y 1000 -c "$root/elsewhere" env @shell -NoExit -Command "$start; $prompt"
         $null = Wait-Prompt 1
     }
@@ -135,7 +142,7 @@ Describe 'A command that is copied from a terminal of 80 columns' {
     AfterAll { if (Test-InsideLab) { Invoke-Tmux kill-server } }
 
     It 'runs in PowerShell if it comes from a status, and has a relative path if the file is below the current folder' {
-        $null = Send-Terminal 'Stop-EtcdMember ../prod/etcd.yaml infra2 -StabilityPeriod 0'
+        $null = Send-Terminal 'Stop-EtcdMember ../prod/etcd.yaml infra2'
         Send-Terminal 'Push-Location ..; Get-EtcdCluster prod/etcd.yaml | Out-Host; Pop-Location' | Should -Match "Member '\./prod/etcd\.yaml'"
 
         $command = Copy-Command (Send-Terminal 'Get-EtcdCluster ../prod/etcd.yaml') Start-EtcdMember
@@ -146,7 +153,7 @@ Describe 'A command that is copied from a terminal of 80 columns' {
     }
 
     It 'runs on the host if it comes from a status' {
-        Invoke-Lab ssh infra1 "cd /etc/kubernetes/manifests; sudo cp etcd.yaml 'etcd.yaml.before the change of 2027-01-02 $(New-Guid)'"
+        Invoke-Lab ssh infra1 "sudo cp /etc/kubernetes/manifests/etcd.yaml{,'.before the change of 2027-01-02 $(New-Guid)'}"
 
         $command = Copy-Command (Send-Terminal 'Get-EtcdCluster ../prod/etcd.yaml') sudo
         Invoke-Lab ssh infra1 $command

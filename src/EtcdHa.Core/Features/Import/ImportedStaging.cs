@@ -24,6 +24,17 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
 {
     private readonly StagingFiles _files = folder.Files;
 
+    /// <summary>Returns the topology of the cluster that was built from a staging folder, if it has this host; otherwise null.</summary>
+    public static EtcdTopology? BuiltOn(string hostName, string stagingPath)
+    {
+        bool IsOnHost(EtcdMember member) => new[] { member.Address, member.DnsName, member.SshTarget?.HostName }.Contains(hostName);
+
+        return TopologyStore.FindStaged(stagingPath) is { ClusterId: not null } staged
+            && staged.Members.Any(IsOnHost) && StagingContent.HasMemberKeys(stagingPath)
+                ? staged with { Path = new StagingFolder(stagingPath).TopologyPath }
+                : null;
+    }
+
     /// <summary>Throws unless the staging folder is empty or was created by an earlier Import-EtcdCluster.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingFolderNotEmpty</c>.</exception>
     public static void RequireEmptyOrImported(string stagingPath)

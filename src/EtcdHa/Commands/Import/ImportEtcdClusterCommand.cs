@@ -81,6 +81,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     private const string RefreshSet = "Refresh";
 
     private readonly List<FleetCluster> _clusters = [];
+    private readonly HashSet<string> _builtFolders = [];
     private SshConnectionLease? _connections;
     private FleetOptions? _options;
     private bool _isWhatIf;
@@ -202,6 +203,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
                 TopologyRules.Validate(given);
                 given = TopologyStore.WithFile(given, staging);
             }
+            else if (SshTarget is { } host && KubernetesVersion is null && ImportedStaging.BuiltOn(host.HostName, staging) is { } built)
+            {
+                // A first import would trust the host, whereas a refresh checks what it says against the folder's CA and identity.
+                this.Warn($"The cluster {built} was built from {staging}, so that folder is refreshed, with its own SSH settings.");
+                _builtFolders.Add(staging);
+                given = built;
+            }
             else
             {
                 ImportedStaging.RequireEmptyOrImported(staging);
@@ -244,7 +252,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             cluster.Topology, cluster.Members, staging, ThrottleLimit, Activity, pipeline, connector, targets);
         var etcd = new EtcdHealthClient();
         bool isUnattended = false;
-        ClusterImporter importer = Refresh
+        bool refreshes = Refresh || _builtFolders.Contains(staging);
+        ClusterImporter importer = refreshes
             ? new ClusterRefresh(work.Context, etcd)
             {
                 SourceCluster = SourceCluster,
@@ -257,22 +266,22 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             return;
         }
 
-        EtcdTopology topology = Refresh ? found.Topology : TopologyStore.WithStagedUnlessGuessed(found.Topology, staging);
+        EtcdTopology topology = refreshes ? found.Topology : TopologyStore.WithStagedUnlessGuessed(found.Topology, staging);
         topology = topology with { Name = Name ?? topology.Name };
-        StagedEdit.Refuse(Refresh ? cluster.Topology : topology, staging);
+        StagedEdit.Refuse(refreshes ? cluster.Topology : topology, staging);
         foreach (Message warning in found.Warnings)
         {
             pipeline.WriteWarning(warning.HasCommands ? warning : TerminalText.Line($"{warning}", TerminalText.MaxSentence));
         }
 
-        if ((Refresh ? ImportReport.Changes(cluster.Topology, found, new(staging)) : ImportReport.Grants(topology, found.Certificates))
+        if ((refreshes ? ImportReport.Changes(cluster.Topology, found, new(staging)) : ImportReport.Grants(topology, found.Certificates))
             is { } report)
         {
             pipeline.WriteHost(report, Activity);
         }
 
         string members = string.Join(", ", topology.Members.Select(m => $"{m} ({m.Address})"));
-        if (!await pipeline.ShouldProcessAsync(staging, $"{(Refresh ? "Refresh from" : "Import")} the cluster of {members}"))
+        if (!await pipeline.ShouldProcessAsync(staging, $"{(refreshes ? "Refresh from" : "Import")} the cluster of {members}"))
         {
             return;
         }
@@ -288,7 +297,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             CryptographicOperations.ZeroMemory(key);
         }
 
-        if (Refresh)
+        if (refreshes)
         {
             TopologyStore.UpdateFile(topology, staging, file => file.WithHostStateOf(topology), pipeline.WriteWarning);
             pipeline.WriteObject(topology);
