@@ -132,7 +132,7 @@ Describe 'A command that is copied from a terminal of 80 columns' -Tag Readme {
         }
 
         $terminal = @{ Prompts = 1 }
-        $prompt = '$ProgressPreference = "Ignore"; function prompt { "$((Get-History).Count + 1)> " }'
+        $prompt = '$ProgressPreference = "Ignore"; function prompt { "$(@(Get-History).Count)> " }'
         Invoke-Tmux -f /dev/null new-session -d -x 80 -y 1000 -c "$root/elsewhere" env @shell -NoExit -Command "$start; $prompt"
         $null = Wait-Prompt 1
     }

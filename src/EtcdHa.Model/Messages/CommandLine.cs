@@ -21,7 +21,8 @@ internal sealed record CommandLine(string Text, CommandShell Shell = CommandShel
     public static Message operator +(Message before, CommandLine command) => before + (Message)command;
 
     /// <summary>Returns a copy that knows more local paths. A null path is ignored.</summary>
-    public CommandLine WithPaths(params IEnumerable<string?> paths) => this with { LocalPaths = [.. LocalPaths, .. paths.OfType<string>()] };
+    public CommandLine WithPaths(params IEnumerable<string?> paths)
+        => this with { LocalPaths = [.. LocalPaths, .. paths.OfType<string>()] };
 
     /// <summary>Returns a copy with more arguments, or with the rest of a pipeline.</summary>
     public CommandLine Append(string text) => this with { Text = $"{Text} {text.Trim()}".TrimEnd() };

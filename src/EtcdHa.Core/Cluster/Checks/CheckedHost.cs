@@ -246,7 +246,7 @@ internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnsw
             own.LastOrDefault(line => LogLine.Parse(line).Level >= EtcdLogLevel.Error) ?? string.Join('\n', own));
         return Stopping(new(
             KubeletDown, Member, $"the kubelet keeps exiting, so etcd is not started{(log.Length > 0 ? $": {log}" : "")}",
-            $"Correct the kubelet's configuration on {Member}. " + ShellSteps.Step("To list its files, run:", "systemctl cat kubelet"), []));
+            ShellSteps.Step($"Correct the kubelet's configuration on {Member}. To list its files, run:", "systemctl cat kubelet"), []));
     }
 
     private HostCause? OfManifest()

@@ -24,7 +24,8 @@ internal static class LocalStateFindings
             // A refresh cannot help, because no host in the topology knows the current members.
             yield return advice.Finding(
                 LocalStateStale, Warning, null, "the topology may be out of date: its hosts have no etcd data, as after a migration",
-                Proposals.Manual("In a new folder, run:" + new CommandLine("Import-EtcdCluster <new host> | Export-EtcdTopology ./etcd.yaml"))
+                Proposals.Manual(
+                        "In a new folder, run:" + new CommandLine("Import-EtcdCluster <new host> | Export-EtcdTopology ./etcd.yaml"))
                     .If(EtcdActionCondition.ChangedElsewhere, "Move-EtcdCluster has moved the cluster to new hosts"));
         }
         else if (Unconfirmed(facts) is { } found)

@@ -175,7 +175,8 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
                let entry = EtcdClusterMember.At(member.Name, member.PeerUrl(Given))
                select new FoundMember(entry, member, HostByIdentity(entry, [listed[0].Entry, entry], witness.ClusterId!)),
         ];
-        Warnings.AddRange([.. kept.Select(member => $"{member.Via} is not in the member list, but was never removed, so the topology keeps it. "
+        Warnings.AddRange([.. kept.Select(
+            member => $"{member.Via} is not in the member list, but was never removed, so the topology keeps it. "
             + "Run Get-EtcdCluster for the next steps.")]);
         return kept;
 

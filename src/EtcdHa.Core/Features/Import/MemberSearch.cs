@@ -36,7 +36,8 @@ internal sealed class MemberSearch(
 
     /// <param name="named">The members that the operator's topology, or an earlier guess, names.</param>
     /// <exception cref="EtcdHaException">etcd does not answer, and no file names the host's member.</exception>
-    public async Task<FoundList> FindAsync(IReadOnlyList<EtcdClusterMember> named, Action<Message> warn, CancellationToken cancellationToken)
+    public async Task<FoundList> FindAsync(
+        IReadOnlyList<EtcdClusterMember> named, Action<Message> warn, CancellationToken cancellationToken)
     {
         FoundList own = await OwnListAsync(cancellationToken);
         bool isPlain = IsAnswering && own is { Doubt: null, Entries.Count: > 1 };

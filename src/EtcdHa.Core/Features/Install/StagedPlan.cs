@@ -178,7 +178,8 @@ internal sealed record StagedPlan(
             : new($"Reissue certificates of {member.Name}", member, folder.CertificatesFolder(member), EtcdChange.Updated, reason)
             {
                 IsCertificate = true,
-                ApplyAsync = (time, token) => new StagedCertificates(folder, topology, member, time) { Renewed = old }.RenewAsync(names, token),
+                ApplyAsync = (time, token)
+                    => new StagedCertificates(folder, topology, member, time) { Renewed = old }.RenewAsync(names, token),
             };
     }
 

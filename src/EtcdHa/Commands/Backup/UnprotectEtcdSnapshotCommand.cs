@@ -25,7 +25,7 @@ public sealed class UnprotectEtcdSnapshotCommand : AsyncCmdlet
     private readonly SnapshotFileBatch _files = new("Decrypt the snapshot", TargetOf);
     private string _key = "";
 
-    /// <summary>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</summary>
+    /// <summary>The snapshot file, or a folder, in which processed files are skipped. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("BackupPath", "LiteralPath", "PSPath"), BackupPath, ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";

@@ -139,5 +139,12 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : ProcedureCommand
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new CaRotationProcedure(
         context,
-        new() { IsRollback = Undo, Phase = Phase, SkipSnapshot = SkipSnapshot, KeyAlgorithm = EncryptionAlgorithm, KnownClients = KnownClient });
+        new()
+        {
+            IsRollback = Undo,
+            Phase = Phase,
+            SkipSnapshot = SkipSnapshot,
+            KeyAlgorithm = EncryptionAlgorithm,
+            KnownClients = KnownClient,
+        });
 }

@@ -316,7 +316,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
             : [.. rows.GroupBy(row => row.Topology!, ReferenceEqualityComparer.Instance)
                 .SelectMany(cluster => BootstrapIds.Explain((EtcdTopology)cluster.Key!, [.. cluster]))];
 
-    private void Report(EtcdEndpointHealth[] rows, Dictionary<EtcdTopology, StartWatch> watches, EtcdHaException? tooFew, IPipeline pipeline)
+    private void Report(
+        EtcdEndpointHealth[] rows, Dictionary<EtcdTopology, StartWatch> watches, EtcdHaException? tooFew, IPipeline pipeline)
     {
         foreach (EtcdEndpointHealth row in rows.Where(r => r.Warning.Length > 0))
         {

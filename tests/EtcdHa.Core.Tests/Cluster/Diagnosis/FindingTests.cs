@@ -482,7 +482,8 @@ public sealed class FindingTests
     {
         ClusterFacts facts = Healthy with { Topology = Healthy.Topology with { ManagedBy = manager } };
 
-        string? steps = ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/staging/saved.db", "other", [], true)], facts)?.ToString();
+        string? steps = ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/staging/saved.db", "other", [], true)], facts)
+            ?.ToString();
 
         Assert.Equal(isRecommended, steps?.Contains("-SourceCluster other -AllowOldRevision", StringComparison.Ordinal) == true);
     }
@@ -491,7 +492,8 @@ public sealed class FindingTests
     public void The_undo_of_a_rollback_declares_only_the_members_lost_that_the_operator_has_named()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Up, Up with { IsReachable = false }]));
-        string? Steps(string[] lost) => ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/s.db", null, lost, false)], facts)?.ToString();
+        string? Steps(string[] lost) => ErrorAdvice.AfterWarnings([commands => commands.UndoRollback("/s.db", null, lost, false)], facts)
+            ?.ToString();
 
         Assert.Null(Steps([]));
         Assert.Contains("-LostMember infra2", Steps(["infra2"]), StringComparison.Ordinal);

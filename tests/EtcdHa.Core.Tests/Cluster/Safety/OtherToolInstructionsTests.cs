@@ -103,7 +103,8 @@ public sealed class OtherToolInstructionsTests
         ClusterFacts facts = ModelFacts.Of(new ModelCluster([Up, Up, Up with { Pod = Pod.NoManifest }]).Stacked());
         facts = facts with { Topology = facts.Topology with { DataDirectory = directory } };
 
-        Assert.EndsWith(command, ManagerRule.Instructions(facts, new(ClusterOperation.Install, [Last])).ToString(), StringComparison.Ordinal);
+        Assert.EndsWith(
+            command, ManagerRule.Instructions(facts, new(ClusterOperation.Install, [Last])).ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -241,7 +241,8 @@ public sealed class ClusterImporterTests
         ImportedCluster found = Assert.IsType<ImportedCluster>(await ImportAsync(cluster));
 
         Assert.Equal(2, found.Topology.Members.Count);
-        string warning = Assert.Single(found.Warnings.Select(w => $"{w}"), w => w.Contains("assumes that infra0", StringComparison.Ordinal));
+        string warning = Assert.Single(
+            found.Warnings.Select(w => $"{w}"), w => w.Contains("assumes that infra0", StringComparison.Ordinal));
         Assert.Contains("Get-EtcdCluster", warning, StringComparison.Ordinal);
         Assert.DoesNotContain("Repair-", warning, StringComparison.Ordinal);
     }

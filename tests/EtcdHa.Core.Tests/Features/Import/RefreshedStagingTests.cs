@@ -48,7 +48,8 @@ public sealed class RefreshedStagingTests : IDisposable
         string path = own.CertificatePath(member, KubeadmCertificates.ServerName);
         File.WriteAllText(path, OddCertificate.Of(File.ReadAllText(path), File.ReadAllText(own.CaKeyPath)));
 
-        new ImportedStaging(own, topology, CertificatesOf(own, topology with { Members = [] }), text => Assert.Fail($"{text}")).Write(Make.Now);
+        new ImportedStaging(own, topology, CertificatesOf(own, topology with { Members = [] }), text => Assert.Fail($"{text}"))
+            .Write(Make.Now);
 
         Assert.True(File.Exists(own.KeyPath(member, KubeadmCertificates.HealthcheckClientName)));
     }

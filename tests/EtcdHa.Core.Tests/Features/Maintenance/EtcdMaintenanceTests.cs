@@ -66,7 +66,8 @@ public sealed class EtcdMaintenanceTests
             EtcdSnapshot snapshot = await SnapshotDownload.SaveAsync(etcd, topology, topology.Members[0], path, null, Token);
             await etcd.CallAsync(topology, topology.Members[0], Put("a", 10), Token);
 
-            snapshot = await SnapshotVerifier.CompareAsync(etcd, await quorumGuard.ObserveAsync([], Token), snapshot, text => Assert.Fail($"{text}"), Token);
+            snapshot = await SnapshotVerifier.CompareAsync(
+                etcd, await quorumGuard.ObserveAsync([], Token), snapshot, text => Assert.Fail($"{text}"), Token);
 
             Assert.Equal(EtcdSnapshotHashCheck.Match, snapshot.HashCheck);
         });

@@ -36,7 +36,8 @@ public sealed class TopologyDecisionTests : CommandTest
     public void A_topology_with_throughSsh_reaches_etcd_through_SSH(string command)
     {
         ScriptResult result = Session.Invoke($$"""
-            $topology = New-EtcdMember infra0 192.0.2.6 -SshTarget ada@127.0.0.1:1 | New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 -ThroughSsh
+            $topology = New-EtcdMember infra0 192.0.2.6 -SshTarget ada@127.0.0.1:1 |
+                New-EtcdTopology -EncryptionAlgorithm ECDSA-P256 -ThroughSsh
             $null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet
             {{command}}
             """);

@@ -42,7 +42,8 @@ public sealed class TopologyFileCommandTests : CommandTest
     public void The_extra_arguments_of_a_member_survive_CSV_JSON_and_the_topology_file(string rows)
     {
         Run(
-            "$member = New-EtcdMember infra0 10.0.0.6 -ExtraArgs @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }, "
+            "$member = New-EtcdMember infra0 10.0.0.6 "
+            + "-ExtraArgs @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }, "
             + "'--log-level=debug' -ExtraEnvs GOMAXPROCS=2");
         Run($"{rows} | New-EtcdMember | New-EtcdTopology -WarningAction SilentlyContinue | Export-EtcdTopology ./etcd.yaml");
 

@@ -131,7 +131,8 @@ public sealed class LocalStepsTests : CommandTest
     {
         EtcdKubeadmConfig[] configs = All<EtcdKubeadmConfig>(
             Topology.Replace(" -EncryptionAlgorithm ECDSA-P256", "", StringComparison.Ordinal)
-            + " -NoInitialClusterToken -KubernetesVersion v1.36.3 -EncryptionAlgorithm RSA-2048 -WarningAction Ignore | New-EtcdKubeadmConfig");
+            + " -NoInitialClusterToken -KubernetesVersion v1.36.3 -EncryptionAlgorithm RSA-2048 -WarningAction Ignore "
+            + "| New-EtcdKubeadmConfig");
         Assert.Equal(3, configs.Length);
         Assert.All(configs, config =>
         {

@@ -18,7 +18,8 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
 
-        GuideRun built = Build(hosts, $"-KubernetesVersion {kubernetes} -ImageTag {etcd}-0 -KubeadmApiVersion {api} -EncryptionAlgorithm {key}");
+        GuideRun built = Build(
+            hosts, $"-KubernetesVersion {kubernetes} -ImageTag {etcd}-0 -KubeadmApiVersion {api} -EncryptionAlgorithm {key}");
 
         RequireCluster(built, hosts, etcd);
         RequireOnHosts(hosts, built, api, key.StartsWith("RSA", StringComparison.Ordinal) ? "rsaEncryption" : "id-ecPublicKey", probe);

@@ -4,7 +4,8 @@ namespace EtcdHa.Lab.Tests.Lab;
 internal sealed record GuideRun
 {
     /// <summary>The parameters of New-EtcdTopology that make the cluster most tests share.</summary>
-    public const string DefaultTopology = "-KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -EncryptionAlgorithm ECDSA-P256";
+    public const string DefaultTopology =
+        "-KubernetesVersion $lab.KubernetesVersion -ImageTag $lab.ImageTag -EncryptionAlgorithm ECDSA-P256";
 
     private const string Script = """
         $ErrorActionPreference = 'Stop'

@@ -3,7 +3,7 @@ namespace EtcdHa.Lab.Tests.Lab;
 /// <summary>Reads and runs the shell commands that the module advises an operator to run on a host.</summary>
 internal static class ShellAdvice
 {
-    public static string[] CommandsIn(string advice) => [.. advice.Split('\n', StringSplitOptions.TrimEntries).Where(IsCommand)];
+    public static string[] CommandsIn(string advice) => [.. LinesOf(advice).Where(IsCommand)];
 
     /// <summary>The lab has no kubeadm. The manifest that was moved aside last stands for the one that kubeadm would create.</summary>
     public static string WithoutKubeadm(string command) => command == "sudo kubeadm init phase etcd local"
@@ -27,7 +27,7 @@ internal static class ShellAdvice
     {
         string prose = "";
         LabHost[] named = [];
-        foreach (string text in advice.Split('\n', StringSplitOptions.TrimEntries))
+        foreach (string text in LinesOf(advice))
         {
             if (IsCommand(text))
             {
@@ -44,6 +44,10 @@ internal static class ShellAdvice
 
         LabHost[] NamedIn(string sentence) => [.. hosts.Where(host => sentence.Contains(host.Name, StringComparison.Ordinal))];
     }
+
+    // A view continues a long command with a backslash.
+    private static string[] LinesOf(string advice)
+        => advice.Replace("\\\n", "", StringComparison.Ordinal).Split('\n', StringSplitOptions.TrimEntries);
 
     private static bool IsCommand(string line) => line.StartsWith("sudo ", StringComparison.Ordinal);
 

@@ -99,7 +99,8 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     public void A_cluster_moves_to_other_addresses_only_after_the_original_is_gone()
     {
         Succeed($"""
-            New-EtcdTopology infra0={Members[0].Address} -Name prod -SshUser ubuntu -KubernetesVersion v1.33.13 -EncryptionAlgorithm ECDSA-P256 `
+            New-EtcdTopology infra0={Members[0].Address} -Name prod -SshUser ubuntu -KubernetesVersion v1.33.13 `
+                -EncryptionAlgorithm ECDSA-P256 `
                 -ImageTag 3.5.30-0 | Export-EtcdTopology ./etcd.yaml
             Install-EtcdCluster ./etcd.yaml -SkipPreflight -Confirm:$false
             """);
