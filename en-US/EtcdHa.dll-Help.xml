@@ -19986,7 +19986,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath, LiteralPath, PSPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</maml:para>
+            <maml:para>The snapshot file, or a folder, in which processed files are skipped. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20035,7 +20035,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath, LiteralPath, PSPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</maml:para>
+          <maml:para>The snapshot file, or a folder, in which processed files are skipped. Wildcards are not expanded.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -30181,7 +30181,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath, LiteralPath, PSPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</maml:para>
+            <maml:para>The snapshot file, or a folder, in which processed files are skipped. Wildcards are not expanded.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -30242,7 +30242,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="BackupPath, LiteralPath, PSPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The snapshot file, or a folder, of which the files that have been processed are skipped. Wildcards are not expanded.</maml:para>
+          <maml:para>The snapshot file, or a folder, in which processed files are skipped. Wildcards are not expanded.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>

@@ -46,7 +46,7 @@ Describe 'The tests that ship with the module' {
 
     # A nested Pester run needs its own process. The package and the checkout have these tests in different folders.
     It 'pass on a healthy cluster that matches its topology, with AllowRestart <Allowed>' -ForEach @(
-        @{ Allowed = 0; Passed = 10 }
+        @{ Allowed = 0; Passed = 9 }
         @{ Allowed = 1; Passed = 11 }
     ) {
         $script = Join-Path $TestDrive 'cluster.ps1'

@@ -51,7 +51,7 @@ Describe 'The kubeadm guide' {
             $plan.IsEmpty | Should -BeFalse
             $plan.Steps.Number | Should -Be (1..$plan.Steps.Count)
             $shown = $plan | Out-String -Width 120
-            $shown | Should -Match "(?m)^$first .*kubelet"
+            $shown | Should -Match "(?m)^  host: $first .*kubelet"
             $shown | Should -Match '(?m)^  \+ /etc/kubernetes/manifests/etcd\.yaml'
             $shown.Trim() -replace '\s+', ' ' | Should -BeLike "*$($plan.Summary)"
             $plan.Hosts.IsEtcdRunning | Should -Be $false, $false, $false

@@ -104,6 +104,12 @@ Describe 'The pipeline of the kubeadm guide' {
         (Invoke-Guide).Messages | Should -BeNullOrEmpty
     }
 
+    It 'says at once that one of three members cannot become healthy' {
+        { Install-EtcdCluster ./etcd.yaml -Member $first.Name -Confirm:$false 3>$null 6>$null } | Should -Throw -ErrorId 'TooFewMembersStarted,*'
+
+        Assert-GuideSucceeds
+    }
+
     It 'checks only the selected members, and warns about the others' {
         Assert-GuideSucceeds
 

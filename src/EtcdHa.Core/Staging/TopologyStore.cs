@@ -224,7 +224,8 @@ internal static class TopologyStore
             topology is { IsTokenGenerated: true, ClusterId: null } && (file.InitialClusterToken ?? file.ClusterId) is not null;
         bool isEditOfFile = topology.Path == file.Path && topology.ClusterId == file.ClusterId;
         bool hasOtherToken = !takesToken && topology.InitialClusterToken != file.InitialClusterToken;
-        if (isEditOfFile || hasOtherToken || !IsSameCluster(file, topology))
+        bool hasOtherName = topology.ClusterId is null && topology.Name != file.Name;
+        if (isEditOfFile || hasOtherToken || hasOtherName || !IsSameCluster(file, topology))
         {
             return topology;
         }

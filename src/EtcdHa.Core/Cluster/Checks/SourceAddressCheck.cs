@@ -24,10 +24,12 @@ internal sealed class SourceAddressCheck : IHostCheck
         EtcdTopology topology = subject.Topology;
         EtcdMember member = subject.Member;
         IReadOnlyList<AlternativeName>? placed = answer.Of(CertificateOf(subject))?.Document?.Extensions.AlternativeNames;
+
+        // An address counts only if the topology has it, because the next certificate would lack any other.
         string[] sans =
         [
-            .. KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.PeerName).AlternativeNames.Union(placed ?? [])
-                .Select(name => name.Value),
+            .. KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.PeerName).AlternativeNames
+                .Union(placed?.Where(name => name.Kind == AlternativeName.Dns) ?? []).Select(name => name.Value),
         ];
         string rejected = TerminalText.Line(string.Join(", ", answer.Of(SourcesOf(subject)).Except(sans)));
         bool isUnchecked = placed is [] || topology.ExtraArgs.Concat(member.ExtraArgs).Any(SkipsVerification);
@@ -39,12 +41,12 @@ internal sealed class SourceAddressCheck : IHostCheck
         }
 
         // Only the peers know what a name resolves to.
-        string finding = $"the host connects to its peers from {rejected}, which is not a SAN of its peer certificate";
+        string finding = $"the host connects to its peers from {rejected}, which is not among its peer SANs in the topology";
         string remedy = $"Add {rejected} to the peerCertSANs of {member} in the topology, or make {member.Address} the route's source.";
         bool hasOtherNames = sans.Except([member.Name, member.DnsName, "localhost"]).Any(san => !IPAddress.TryParse(san, out _));
         yield return hasOtherNames
             ? Warn(EtcdHostCheckKind.Address, $"{finding}, so they reject it unless a DNS SAN resolves to that address", remedy)
-            : Error(EtcdHostCheckKind.Address, $"{finding}, so they would reject it", remedy);
+            : Error(EtcdHostCheckKind.Address, $"{finding}, so they would reject it", remedy) with { Target = rejected };
     }
 
     private static bool SkipsVerification(EtcdNameValue flag)

@@ -23,7 +23,7 @@ internal sealed record Disruption(EtcdQuorumAction Action, IReadOnlyList<EtcdMem
     public string Names => string.Join(", ", Members.Select(m => m.Name).Append(UnknownMemberId).OfType<string>());
 
     public EtcdClusterException Refusal(EtcdQuorumDecision decision)
-        => new(EtcdError.QuorumAtRisk, Names, decision.Text, decision.Advice) { Subject = decision };
+        => new(EtcdError.QuorumAtRisk, Names.Length > 0 ? Names : Action, decision.Text, decision.Advice) { Subject = decision };
 
     /// <summary>Returns the entries of the affected members.</summary>
     public IEnumerable<EtcdQuorumMember> EntriesIn(ClusterView view)

@@ -44,6 +44,13 @@ internal sealed record InstallCheck
             await CheckFilesAsync(context, planned, members, cancellationToken);
         }
 
+        EtcdMember[] others = [.. context.Topology.Members.ExceptBy(planned.Request.Members.Select(m => m.Name), m => m.Name)];
+        if (context.Topology.ClusterId is null
+            && await FirstQuorum.RefusalAsync(context.Topology, context.Hosts, others, cancellationToken) is { } tooFew)
+        {
+            throw tooFew;
+        }
+
         (IReadOnlyList<EtcdEndpointHealth> rows, bool isHealthy) = await AwaitHealthAsync(context, planned, members, cancellationToken);
         if (ReportsHealth)
         {

@@ -86,8 +86,9 @@ internal static class InstallPreflight
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
         rows = [.. rows.Where(r => !pullsImage || r.Check != EtcdHostCheckKind.Image)];
 
-        // A recovery brings the cluster back even if this computer cannot verify that.
-        rows = [.. rows.Select(r => anyData && r is { Check: EtcdHostCheckKind.Route, Severity: EtcdCheckSeverity.Error }
+        // A recovery brings the cluster back even if this computer cannot verify that, or if the topology lacks a source address.
+        rows = [.. rows.Select(r => anyData && r.Severity == EtcdCheckSeverity.Error
+            && r is { Check: EtcdHostCheckKind.Route } or { Check: EtcdHostCheckKind.Address, Target.Length: > 0 }
             ? r with { Severity = EtcdCheckSeverity.Warning }
             : r)];
 
@@ -111,7 +112,9 @@ internal static class InstallPreflight
         {
             EtcdMember member = host.First().Member;
             string why = string.Join("; ", host.Select(Text));
-            context.Events.HostFailed(member, new EtcdHostException(EtcdError.PreflightFailed, host.Key, why) { Subject = member });
+            var error = new EtcdHostException(EtcdError.PreflightFailed, host.Key, why) { Subject = member };
+            error.Advice = Message.Join(host.Select(row => row.Advice).Distinct().Append(error.Advice));
+            context.Events.HostFailed(member, error);
         }
 
         // An operation that replaces data is a recovery. A recovery continues with a warning if the hosts cannot copy backups.

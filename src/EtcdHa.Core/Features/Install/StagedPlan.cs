@@ -47,8 +47,11 @@ internal sealed record StagedPlan(
             [.. steps.OfType<WorkstationStep>()],
             members.Select((m, i) => new StagedMemberPlan(m, configs[i], Files(m, missing[i])) { CaKeyHost = topology.CaKeyHost })
                 .ToDictionary(m => m.Member.Name),
-            ca is null ? []
-                : [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. ExpiryWarnings(folder, members, now)]);
+            ca is null ? [] :
+            [
+                .. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. ExpiryWarnings(folder, members, now),
+                .. members.SelectMany((member, i) => UnlistedSanWarnings(topology, member, folder, missing[i])),
+            ]);
 
         IReadOnlyList<PlannedFile> Files(EtcdMember member, IReadOnlyList<string> missing)
         {
@@ -164,6 +167,17 @@ internal sealed record StagedPlan(
                 ApplyAsync = (_, _) => Task.FromResult(folder.WriteGenerated(path, after)),
             };
     }
+
+    // A SAN that the staged topology no longer lists may have been removed in an earlier run, or may have been added by the issuer.
+    private static IEnumerable<string> UnlistedSanWarnings(
+        EtcdTopology topology, EtcdMember member, StagingFolder folder, IReadOnlyList<string> reissued) =>
+        from profile in KubeadmCertificates.LeavesOf(topology, member)
+        where profile.ServerAuth && !reissued.Contains(profile.Name) && folder.Files.Exists(folder.CaKeyPath)
+        let certificate = StagedMember.ReadCertificate(folder, folder.CertificatePath(member, profile.Name))?.Document
+        let unlisted = certificate?.Extensions.AlternativeNames.Except(profile.AlternativeNames).Select(san => san.Value) ?? []
+        where unlisted.Any()
+        select $"{member}: {profile.CertificateFile} keeps SANs that the topology lacks: {TerminalText.Line(string.Join(", ", unlisted))}. "
+            + "Update-EtcdCertificate removes them.";
 
     // Like a renewal, this keeps the subjects. Returns null if none of the certificates exists.
     private static WorkstationStep? Reissue(EtcdTopology topology, EtcdMember member, StagingFolder folder, IReadOnlyList<string> names)

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
@@ -208,7 +209,8 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
         {
             throw MigrationErrors.Refused(
                 Context.Topology, $"{member} is already a member, and {name} has no etcd manifest",
-                $"Specify only new hosts. If this host lost its files, run 'etcdctl member remove {state.EntryOf(member)!.Id}'.");
+                "Specify only new hosts. If this host lost its files, remove its member. "
+                    + ShellSteps.RemoveMember(Context.Topology, Context.Topology.Members[0], state.EntryOf(member)!.Id!));
         }
     }
 

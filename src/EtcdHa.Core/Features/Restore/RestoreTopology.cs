@@ -100,7 +100,10 @@ internal static class RestoreTopology
     /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>.</exception>
     public static void RequireSeparate(EtcdTopology original, EtcdTopology copy, string name, string stagingPath)
     {
-        if (Overlap(original, copy, name) is { } why)
+        bool sharesStaging = TopologyStore.FindStaged(stagingPath) is { } staged
+            ? staged.Name != name
+            : Path.Join(Path.GetDirectoryName(original.Path), CommandText.StagingName) == stagingPath;
+        if ((Overlap(original, copy, name) ?? (sharesStaging ? $"{stagingPath} is another cluster's staging folder" : null)) is { } why)
         {
             throw new EtcdClusterException(EtcdError.RestoreCopyNotSeparate, original, why) { Subject = original };
         }

@@ -47,4 +47,15 @@ internal static class ErrorAdvice
 
         return lines.Count == 0 ? null : Message.Join(["Next steps:", .. lines]);
     }
+
+    /// <summary>The usual advice about the state of the hosts names parameters that a drill lacks, or would change the original.</summary>
+    public static void ReplaceForDrill(EtcdHaException error)
+    {
+        if (error.Id is ClusterHasQuorum or QuorumRecoverable or RestoreHostUnreachable or HostIdentityMismatch
+            or HostBelongsToOtherCluster or LocalStateStale)
+        {
+            error.Advice = "A drill needs reachable hosts that no cluster uses. Specify others in -Address, or first remove an earlier "
+                + "drill with Uninstall-EtcdCluster and that drill's topology file.";
+        }
+    }
 }

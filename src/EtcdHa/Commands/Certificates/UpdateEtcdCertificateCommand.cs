@@ -79,7 +79,7 @@ public sealed class UpdateEtcdCertificateCommand : ProcedureCommand
 
     /// <summary>The key algorithm for the renewed certificates, such as ECDSA-P256. The CA's key is not changed.</summary>
     [Parameter, KeyAlgorithmTransformation, PSDefaultValue(Help = "from the topology")]
-    public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
+    public EtcdKeyAlgorithm? EncryptionAlgorithm { get; set; }
 
     /// <summary>
     /// How long to wait for the members to be healthy after the cmdlet has renewed one member's certificates. Specify a duration such as
@@ -96,5 +96,6 @@ public sealed class UpdateEtcdCertificateCommand : ProcedureCommand
     private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new RenewalProcedure(
-        context, new(members, Name ?? KubeadmCertificates.LeafNames) { Within = Within, AddedSans = AddSan, KeyAlgorithm = KeyAlgorithm });
+        context,
+        new(members, Name ?? KubeadmCertificates.LeafNames) { Within = Within, AddedSans = AddSan, KeyAlgorithm = EncryptionAlgorithm });
 }

@@ -72,6 +72,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             EtcdTopology topology = old is null ? Topology : TopologyStore.WithRecorded(Topology, old);
             TopologyFiles.Export(topology, file, withSchema: !NoSchema, Force);
             WarnAboutIdentity(old, topology);
+            WarnAboutSans(old, topology);
             WarnAboutStaging(file);
             WriteVerbose($"{file}: written");
             if (PassThru)
@@ -91,6 +92,18 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
                 + $"{old.ClusterUid ?? "none"}, initialClusterToken {old.InitialClusterToken ?? "none"}. If that cluster still exists and "
                 + "has no other topology file, import it with Import-EtcdCluster.");
         }
+    }
+
+    // Update-EtcdCertificate -AddSan records SANs that the exporting script does not know.
+    private void WarnAboutSans(EtcdTopology? old, EtcdTopology saved)
+    {
+        if (old?.ClusterId is not null && old.ClusterId == saved.ClusterId && SansOf(old).Except(SansOf(saved)).ToArray() is [_, ..] lost)
+        {
+            this.Warn($"{old.Path} no longer has the SANs {string.Join(", ", lost)}. The next installation removes them from the hosts.");
+        }
+
+        static IEnumerable<string> SansOf(EtcdTopology topology) => topology.ServerCertSans.Concat(topology.PeerCertSans)
+            .Concat(topology.Members.SelectMany(member => member.ServerCertSans.Concat(member.PeerCertSans)));
     }
 
     private void WarnAboutStaging(string file)

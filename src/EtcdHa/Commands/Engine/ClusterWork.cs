@@ -56,6 +56,9 @@ internal sealed class ClusterWork(
     /// <summary>The description of the last phase that began to change the cluster; null before the first.</summary>
     public string? LastPhase { get; private set; }
 
+    /// <summary>Whether the cluster is a copy that the command is about to create. It has no status to take next steps from.</summary>
+    public bool IsDrill { get; set; }
+
     public ClusterHosts Hosts => field ??= new(_silent, member => targets.Resolve(member, topology)) { Silent = _silent };
 
     public EtcdClusterClient Etcd => _etcd ??= NewClient();
@@ -293,7 +296,11 @@ internal sealed class ClusterWork(
     private async Task AdviseAsync(Exception error, CancellationToken cancellationToken)
     {
         CountFailure();
-        if (error is EtcdHaException { Findings.Count: 0 } own && ErrorAdvice.Applies(own))
+        if (IsDrill && error is EtcdHaException ofDrill)
+        {
+            ErrorAdvice.ReplaceForDrill(ofDrill);
+        }
+        else if (error is EtcdHaException { Findings.Count: 0 } own && ErrorAdvice.Applies(own))
         {
             ErrorAdvice.Add(own, await ReadStatusForAdviceAsync(cancellationToken));
         }

@@ -59,6 +59,8 @@ public sealed class TestEtcdHostCommand : ClusterCommand
     private const string RowsSet = "Rows";
     private const string QuietSet = "Quiet";
 
+    private FailedHostTests? _failed;
+
     /// <summary>
     /// The tool that will generate the etcd static pod manifest. kubeadm must be installed on the hosts only if you specify <c>Kubeadm</c>.
     /// </summary>
@@ -91,7 +93,18 @@ public sealed class TestEtcdHostCommand : ClusterCommand
     private protected override string Activity => "Inspecting hosts";
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Begin() => Verdict = new(Quiet);
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        _failed?.Dispose();
+    }
+
+    private protected override void Begin()
+    {
+        Verdict = new(Quiet);
+        _failed = new();
+    }
 
     private protected override void Check(EtcdTopology topology) => EtcdImage.For(topology);
 
@@ -116,7 +129,7 @@ public sealed class TestEtcdHostCommand : ClusterCommand
         IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
             topology, [.. hosts.Select(host => host with { Route = cluster.Route })], new(Generator, StaleData, SkipDiskLatency),
             TimeProvider.System, text => events.Progress(null, text), cancellationToken);
-        EtcdTopology tested = FailedHostTests.Mark(topology, rows);
+        EtcdTopology tested = _failed!.Mark(topology, rows);
         rows = [.. rows.Select(row => row with { Topology = tested, StagingPath = cluster.StagingPath })];
         cluster.Pipeline.WriteObjects(Detailed ? PreflightSummary.Detailed(rows) : PreflightSummary.Of(rows));
     }

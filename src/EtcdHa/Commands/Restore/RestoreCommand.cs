@@ -22,13 +22,13 @@ public abstract class RestoreCommand : ProcedureCommand
     /// cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.
     /// </summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = BackupSet), BackupPath, ValidateNotNullOrEmpty]
-    public string BackupPath { get; set; } = "";
+    public virtual string BackupPath { get; set; } = "";
 
     /// <summary>
     /// The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names,
     /// separated by commas. For a drill, specify the name of the original cluster.
     /// </summary>
-    [Parameter, ArgumentCompleter(typeof(ClusterNameCompleter))]
+    [Parameter(Mandatory = true), ValidateNotNullOrEmpty, ArgumentCompleter(typeof(ClusterNameCompleter))]
     public string[] ClusterName { get; set; } = [];
 
     /// <summary>
@@ -113,7 +113,10 @@ public abstract class RestoreCommand : ProcedureCommand
         => new RestoreProcedure(context, RequestFor(members));
 
     private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
-        => ListingConfirmationsAsync(base.GuardAsync(cluster, cancellationToken), cluster, cancellationToken);
+    {
+        cluster.IsDrill = RequestFor(cluster.Members).IsCopy;
+        return ListingConfirmationsAsync(base.GuardAsync(cluster, cancellationToken), cluster, cancellationToken);
+    }
 
     private protected sealed override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => ListingConfirmationsAsync(base.RunAsync(cluster, cancellationToken), cluster, cancellationToken);

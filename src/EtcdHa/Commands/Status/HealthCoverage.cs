@@ -8,8 +8,6 @@ namespace EtcdHa.Commands;
 /// <summary>Keeps a health check of some members from looking like a check of the whole cluster.</summary>
 internal static class HealthCoverage
 {
-    private static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(15);
-
     /// <summary>Adds a row for each member that has dropped out, and names the members that the operator has not selected.</summary>
     public static EtcdEndpointHealth[] Complete(EtcdEndpointHealth[] rows, IEnumerable<EtcdFailedMember> failedEarlier, IPipeline pipeline)
     {
@@ -52,12 +50,6 @@ internal static class HealthCoverage
         }
 
         EtcdMember[] others = [.. topology.Members.Where(member => waiting.UncheckedMembers.Contains(member.Name))];
-        HostEtcd?[] found = await Task.WhenAll(
-            others.Select(member => cluster.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTimeout, cancellationToken)));
-        EtcdMember[] absent = [.. others.Where((_, i) => found[i] is { MayRun: false })];
-        int size = topology.Members.Count;
-        return QuorumRule.IsMajority(size - absent.Length, size) ? null : new EtcdClusterException(
-            EtcdError.TooFewMembersStarted, topology, size - absent.Length, size, QuorumRule.MajorityOf(size),
-            string.Join(", ", absent.AsEnumerable()));
+        return await FirstQuorum.RefusalAsync(topology, cluster, others, cancellationToken);
     }
 }

@@ -104,7 +104,7 @@ public sealed class ClusterPlannerTests
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await TakeSingleStepsAsync(cluster);
-        cluster.Topology = cluster.Topology with { Members = [cluster.Member with { ServerCertSans = ["other.example"] }] };
+        cluster.Topology = cluster.Topology with { KeyAlgorithm = EtcdKeyAlgorithm.Rsa4096 };
         int before = cluster.Host.Traffic.Count;
 
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => cluster.TryPlanAsync());

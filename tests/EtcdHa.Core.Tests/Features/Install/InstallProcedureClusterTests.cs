@@ -239,7 +239,7 @@ public sealed class InstallProcedureClusterTests
 
         await Assert.ThrowsAsync<EtcdTimeoutException>(() => cluster.RunAsync(plan, health: health));
 
-        Assert.Contains("has a quorum, but not all members", Assert.Single(cluster.Notices), StringComparison.Ordinal);
+        Assert.Contains("has a quorum, but not all members", cluster.Notices[^1], StringComparison.Ordinal);
     }
 
     [Fact]

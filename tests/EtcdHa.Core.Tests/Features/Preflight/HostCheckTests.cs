@@ -43,7 +43,8 @@ public sealed class HostCheckTests
     public void The_source_address_must_be_a_SAN_of_the_peer_certificate(string source, string? san, EtcdCheckSeverity? expected)
     {
         CheckSubject subject = Subject(change: topology => topology with { PeerCertSans = san is null ? [] : [san] });
-        var answer = Facts($"address|10.0.0.6\naddress|10.0.0.106\nsource|{source}") with
+        string lines = $"address|10.0.0.6\naddress|10.0.0.106\nsource|{source}";
+        var answer = Facts(lines, null, ("/etc/kubernetes/pki/etcd/peer.crt", PathState.Absent)) with
         {
             Files = new SourceAddressCheck().Query(subject).Needs.SelectMany(need => need.Files).ToDictionary(f => f, _ => (string?)null),
         };

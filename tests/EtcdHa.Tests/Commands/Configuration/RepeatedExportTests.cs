@@ -25,7 +25,7 @@ public sealed class RepeatedExportTests : CommandTest
     [Fact]
     public void Another_cluster_replaces_the_identity_only_with_Force_and_a_warning()
     {
-        const string Export = "New-EtcdTopology x=10.0.1.6 -Name test | Export-EtcdTopology ./etcd.yaml";
+        const string Export = "New-EtcdTopology x=10.0.0.6 -Name test | Export-EtcdTopology ./etcd.yaml";
         Refusal(Export, "FileAlreadyExists", "ExportEtcdTopology");
 
         ScriptResult result = Run($"{Export} -Force");

@@ -40,10 +40,13 @@ public sealed class TestContractTests : CommandTest
     [Theory]
     [InlineData("")]
     [InlineData("| Where-Object Member -eq infra0")]
+    [InlineData("| ForEach-Object { $topology }")]
+    [InlineData("| Export-EtcdTopology ./etcd.yaml -PassThru")]
     public void A_later_step_contacts_no_host_after_a_failed_host_test(string filter)
     {
         ScriptResult result = Session.Invoke($"$topology | Test-EtcdHost -ErrorAction Ignore {filter} | Install-EtcdKubeletService");
 
         Assert.Equal(["ClusterFailedHostTest"], result.ErrorIds);
+        Run("$topology | Install-EtcdKubeletService -WhatIf");
     }
 }

@@ -46,6 +46,7 @@ public sealed class RestoreParameterSetTests : CommandTest
     [InlineData("-BackupPath a.db -Rollback -Address a=10.0.0.9", "-Rollback", "-Address")]
     [InlineData("-FromMember a -SingleMember -Rollback", "-SingleMember", "-Rollback")]
     [InlineData("-FromMember a -SingleMember -Address b=10.0.0.9", "-SingleMember", "-Address")]
+    [InlineData("-FromMember a -BackupPath a.db", "-FromMember", "-BackupPath")]
     public void An_invalid_combination_gets_an_error_that_names_both_parameters(string arguments, string first, string second)
     {
         ErrorRecord error = Refusal(

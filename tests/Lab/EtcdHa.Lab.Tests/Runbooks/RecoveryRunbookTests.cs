@@ -143,7 +143,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Members[1].Address}"));
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={ControlPlane.Address}"));
         Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Spare.Address} -Destination ."));
-        Assert.Equal("StagingFolderClusterMismatch", ErrorOf($"{Copy} -Address infra0={Spare.Address} -StagingPath ./etcd-staging"));
+        Assert.Equal("RestoreCopyNotSeparate", ErrorOf($"{Copy} -Address infra0={Spare.Address} -StagingPath ./etcd-staging"));
         string[] before = Original();
         using RunbookRun runbook = Open("restore-drill.md");
 

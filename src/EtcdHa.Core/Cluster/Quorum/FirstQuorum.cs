@@ -1,0 +1,23 @@
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Cluster.Quorum;
+
+/// <summary>Finds a new cluster that cannot become healthy, because too few of its members are installed.</summary>
+internal static class FirstQuorum
+{
+    private static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>Returns the error <c>TooFewMembersStarted</c>; null if waiting may help.</summary>
+    /// <param name="others">The members that the command has left out.</param>
+    public static async Task<EtcdHaException?> RefusalAsync(
+        EtcdTopology topology, ClusterHosts hosts, EtcdMember[] others, CancellationToken cancellationToken)
+    {
+        HostEtcd?[] found = await Task.WhenAll(
+            others.Select(member => hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), HostTimeout, cancellationToken)));
+        EtcdMember[] absent = [.. others.Where((_, i) => found[i] is { MayRun: false })];
+        int size = topology.Members.Count;
+        return QuorumRule.IsMajority(size - absent.Length, size) ? null : new EtcdClusterException(
+            EtcdError.TooFewMembersStarted, topology, size - absent.Length, size, QuorumRule.MajorityOf(size),
+            string.Join(", ", absent.AsEnumerable()));
+    }
+}
