@@ -22865,7 +22865,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>BackupPath</maml:name>
           <maml:description>
-            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If that is ambiguous, the error lists the command for each timeline. It is refused together with -FromMember.</maml:para>
+            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23169,18 +23169,6 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-          <maml:name>BackupPath</maml:name>
-          <maml:description>
-            <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If that is ambiguous, the error lists the command for each timeline. It is refused together with -FromMember.</maml:para>
-          </maml:description>
-          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
-          <dev:type>
-            <maml:name>String</maml:name>
-            <maml:uri />
-          </dev:type>
-          <dev:defaultValue>None</dev:defaultValue>
-        </command:parameter>
-        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Rollback</maml:name>
           <maml:description>
             <maml:para>Replaces the data of a running cluster. The cmdlet prepares the new data while the cluster still runs, and saves a snapshot in the staging folder just before it stops the members. To undo the rollback, restore that snapshot with -Rollback. The switch also allows a restore if a majority of the members have their data but cannot regain the quorum. No snapshot can then be saved, and the old data is renamed as in every restore.</maml:para>
@@ -23438,10 +23426,10 @@
         </dev:type>
         <dev:defaultValue>./etcd.yaml</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
-        <maml:name>BackupPath</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>FromMember</maml:name>
         <maml:description>
-          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If that is ambiguous, the error lists the command for each timeline. It is refused together with -FromMember.</maml:para>
+          <maml:para>The surviving member whose data is restored on all members.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -23450,10 +23438,10 @@
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
-      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
-        <maml:name>FromMember</maml:name>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
+        <maml:name>BackupPath</maml:name>
         <maml:description>
-          <maml:para>The surviving member whose data is restored on all members.</maml:para>
+          <maml:para>A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>

@@ -37,6 +37,9 @@ internal sealed class PowerShellSession : IDisposable
 
     public Runspace Runspace => _runspace;
 
+    /// <summary>Leaves out the error that only repeats the failed results of a Test cmdlet. TestContractTests covers that error.</summary>
+    public bool OmitsTestFailed { get; set; }
+
     /// <summary>Runs a script to its end. A terminating error is in <see cref="ScriptResult.Terminating"/>.</summary>
     public ScriptResult Invoke(string script)
     {
@@ -52,7 +55,17 @@ internal sealed class PowerShellSession : IDisposable
             terminating = e;
         }
 
-        return new ScriptResult(output, shell.Streams, terminating);
+        return ResultOf(shell, output, terminating);
+    }
+
+    public ScriptResult ResultOf(PowerShell shell, IReadOnlyList<PSObject> output, RuntimeException? terminating)
+    {
+        if (OmitsTestFailed)
+        {
+            shell.Streams.Error = [.. shell.Streams.Error.Where(e => e.Exception is not EtcdHaException { Id: EtcdError.TestFailed })];
+        }
+
+        return new(output, shell.Streams, terminating);
     }
 
     /// <summary>Creates a pipeline for a test that starts and stops it itself.</summary>

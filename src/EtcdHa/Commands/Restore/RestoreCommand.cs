@@ -22,7 +22,7 @@ public abstract class RestoreCommand : ProcedureCommand
     /// cluster's timeline. If the folder has several timelines that could be the cluster's, the error lists the command for each.
     /// </summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = BackupSet), BackupPath, ValidateNotNullOrEmpty]
-    public virtual string BackupPath { get; set; } = "";
+    public string BackupPath { get; set; } = "";
 
     /// <summary>
     /// The name of the cluster, as a safeguard against restoring the wrong one. If the topology has no name, specify the member names,

@@ -98,14 +98,6 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>
-    /// A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the
-    /// cluster's timeline. If that is ambiguous, the error lists the command for each timeline. It is refused together with -FromMember.
-    /// </summary>
-    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, ParameterSetName = BackupSet)]
-    [Parameter(ParameterSetName = nameof(FromMember)), BackupPath, ValidateNotNullOrEmpty]
-    public override string BackupPath { get; set; } = "";
-
     /// <summary>The surviving member whose data is restored on all members.</summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(FromMember))]
     [ValidateNotNullOrEmpty, ArgumentCompleter(typeof(MemberCompleter))]
@@ -222,7 +214,6 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
         bool moves = Address.Length > 0;
         (bool Applies, string Why)[] conflicts =
         [
-            (hasSurvivor && BackupPath.Length > 0, "-BackupPath and -FromMember are two sources, and a restore has only one"),
             (Rollback && SingleMember, "-Rollback keeps all members of a running cluster, but -SingleMember drops all except one"),
             (Rollback && moves, "-Rollback replaces the data on the present hosts, so it cannot move members with -Address"),
             (hasSurvivor && SingleMember && moves, "-SingleMember keeps only the survivor, so -Address has no member to move"),

@@ -46,7 +46,6 @@ public sealed class RestoreParameterSetTests : CommandTest
     [InlineData("-BackupPath a.db -Rollback -Address a=10.0.0.9", "-Rollback", "-Address")]
     [InlineData("-FromMember a -SingleMember -Rollback", "-SingleMember", "-Rollback")]
     [InlineData("-FromMember a -SingleMember -Address b=10.0.0.9", "-SingleMember", "-Address")]
-    [InlineData("-FromMember a -BackupPath a.db", "-FromMember", "-BackupPath")]
     public void An_invalid_combination_gets_an_error_that_names_both_parameters(string arguments, string first, string second)
     {
         ErrorRecord error = Refusal(
@@ -54,6 +53,10 @@ public sealed class RestoreParameterSetTests : CommandTest
 
         Wording.Mentions(error.Exception.Message, first, second);
     }
+
+    [Fact]
+    public void PowerShell_refuses_two_sources() => Assert.Equal(
+        ["AmbiguousParameterSet"], Session.Invoke("Restore-EtcdCluster -ClusterName prod -BackupPath a.db -FromMember a").ErrorIds);
 
     [Fact]
     public void A_drill_requires_addresses_and_has_no_parameter_that_concerns_the_original()

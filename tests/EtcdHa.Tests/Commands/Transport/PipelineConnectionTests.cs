@@ -17,6 +17,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     public PipelineConnectionTests(Fixture fixture)
         : base(typeof(SelectFirstCommand))
     {
+        Session.OmitsTestFailed = true;
         Assert.SkipUnless(Environment.UserName == "root", "the looks run as root on this machine");
         Assert.SkipUnless(TestSshd.Missing is null, TestSshd.Missing ?? "");
         _hosts = fixture.Hosts;
@@ -118,7 +119,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
     [Fact]
     public async Task Runspaces_do_not_share_connections()
     {
-        using var other = new PowerShellSession();
+        using var other = new PowerShellSession { OmitsTestFailed = true };
         other.Runspace.SessionStateProxy.Path.SetLocation(Folder.Path);
         other.Runspace.SessionStateProxy.SetVariable("topology", Session.Runspace.SessionStateProxy.GetVariable("topology"));
         ScriptResult[] results = await Task.WhenAll(new[] { Session, other }.Select(session => Task.Run(() =>

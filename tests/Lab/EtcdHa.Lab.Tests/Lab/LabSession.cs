@@ -10,7 +10,7 @@ internal sealed class LabSession : IDisposable
 {
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(2);
 
-    private readonly PowerShellSession _session = new();
+    private readonly PowerShellSession _session = new() { OmitsTestFailed = true };
 
     public LabSession() => ConfirmRefresh(true);
 
@@ -72,10 +72,7 @@ internal sealed class LabSession : IDisposable
 
         // Shows where a test spends its time (-showLiveOutput), and what ran before a failure.
         TestContext.Current.TestOutputHelper?.WriteLine($"{Stopwatch.GetElapsedTime(start).TotalSeconds,5:f1} s  {script.Split('\n')[0]}");
-
-        // The lab tests assert on the failed results themselves. TestContractTests covers the error that repeats them.
-        shell.Streams.Error = [.. shell.Streams.Error.Where(e => e.Exception is not EtcdHaException { Id: EtcdError.TestFailed })];
-        return new ScriptResult([.. output], shell.Streams, terminating);
+        return _session.ResultOf(shell, [.. output], terminating);
     }
 
     /// <summary>A pipeline for a test that starts and stops it itself.</summary>
