@@ -16,8 +16,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
 
     /// <summary>Returns the query for the addresses from which a member's host connects to the other members.</summary>
     public static HostQuery<IReadOnlyList<string>> SourcesQuery(EtcdTopology topology, EtcdMember member) => new(
-        $"for peer in {PosixShell.Join(topology.Members.Where(m => m != member).Select(m => m.Address))}; do "
-            + """ip -o route get "$peer" 2>/dev/null || :; done | sed -n 's/.* src \([^ ]*\).*/source|\1/p'""",
+        $"(set -- {PosixShell.Join(topology.Members.Where(m => m != member).Select(m => m.Address))}; for peer do "
+            + """ip -o route get "$peer" 2>/dev/null || :; done) | sed -n 's/.* src \([^ ]*\).*/source|\1/p'""",
         answer => [.. answer.Values("source").Distinct()]);
 
     /// <summary>Returns a status with only the properties that all certificates on the host share.</summary>
