@@ -6,18 +6,19 @@ BeforeAll {
     Import-Module EtcdHa
 
     # Returns the health, the errors, the warnings, the host messages and the duration of the README's pipeline.
-    function Invoke-Guide {
+    # Only with results does the health test report the cause of a failure as an error.
+    function Invoke-Guide([switch] $WithResults) {
         $clock = [Diagnostics.Stopwatch]::StartNew()
         $all = & {
             $ErrorActionPreference = 'Continue'
             try {
                 Import-EtcdTopology ./etcd.yaml | Install-EtcdKubeletService | New-EtcdKubeadmConfig | New-EtcdCertificateSet |
-                    Copy-EtcdMemberFiles | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Quiet
+                    Copy-EtcdMemberFiles | Install-EtcdStaticPod | Test-EtcdClusterHealth -Wait -Quiet:(-not $WithResults)
             }
             catch { $_ }
         } *>&1
         @{
-            Healthy  = $all | Where-Object { $_ -is [bool] }
+            Healthy  = $WithResults ? ($all.Passed -notcontains $false) : ($all | Where-Object { $_ -is [bool] })
             Errors   = @($all | Where-Object { $_ -is [Management.Automation.ErrorRecord] })
             Warnings = @($all | Where-Object { $_ -is [Management.Automation.WarningRecord] }).Message -join "`n"
             Messages = @($all | Where-Object { $_ -is [Management.Automation.InformationRecord] }) -join "`n"
@@ -139,7 +140,7 @@ Describe 'The pipeline of the kubeadm guide' {
         $correct = Get-Content ./etcd.yaml -Raw
         Edit-File ./etcd.yaml $Pattern $Mistake
 
-        $run = Invoke-Guide
+        $run = Invoke-Guide -WithResults
 
         $run.Healthy | Should -BeExactly $false
         Get-ErrorId $run.Errors[0] | Should -Be $Id
@@ -173,7 +174,7 @@ Describe 'The pipeline of the kubeadm guide' {
         # The previous test's connections can still be in TIME_WAIT on this port.
         $listener = 'use IO::Socket::INET; $s = IO::Socket::INET->new(LocalPort => 2380, Listen => 1, ReuseAddr => 1) or die; sleep 300'
         Invoke-Lab ssh $second.Name "sudo systemd-run --collect --unit squatter perl -e '$listener'"
-        try { $run = Invoke-Guide } finally { Invoke-Lab ssh $second.Name 'sudo systemctl stop squatter' }
+        try { $run = Invoke-Guide -WithResults } finally { Invoke-Lab ssh $second.Name 'sudo systemctl stop squatter' }
 
         $run.Healthy | Should -BeExactly $false
         Get-ErrorId $run.Errors[0] | Should -Be PortTaken
@@ -186,10 +187,10 @@ Describe 'The pipeline of the kubeadm guide' {
         Invoke-Lab ssh $second.Name 'sudo rm /etc/kubernetes/kubelet-etcd.yaml; sudo systemctl restart kubelet'
 
         $healthy = Install-EtcdStaticPod ./etcd.yaml -ErrorVariable failed -ErrorAction SilentlyContinue 3>$null |
-            Test-EtcdClusterHealth -Wait -Quiet -ErrorVariable +failed -ErrorAction SilentlyContinue 3>$null 6>$null
+            Test-EtcdClusterHealth -Wait -Quiet -WarningVariable warned -ErrorAction SilentlyContinue 3>$null 6>$null
 
         $healthy | Should -BeExactly $false
-        "$($failed[0])" | Should -Match "$second.*kubelet is not running"
+        "$failed $warned" | Should -Match "$second.*kubelet is not running"
         Assert-GuideSucceeds
     }
 
