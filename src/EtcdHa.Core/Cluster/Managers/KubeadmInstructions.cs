@@ -14,8 +14,6 @@ namespace EtcdHa.Core.Cluster.Managers;
 /// <summary>How to do with kubeadm what EtcdHa does not do on stacked etcd. kubeadm names each member after its node.</summary>
 internal sealed class KubeadmInstructions(ClusterFacts facts)
 {
-    private const string Kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
-
     private const string CertificateConfig = KubeadmNode.Folder + "/kubeadm-certificates.yaml";
 
     /// <summary>The components keep no state, and the kubelet starts them again. The kernel shortens process names.</summary>

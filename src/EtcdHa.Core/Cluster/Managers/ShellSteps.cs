@@ -8,6 +8,8 @@ namespace EtcdHa.Core.Cluster.Managers;
 /// <summary>Writes the commands that an operator runs on a host.</summary>
 internal static class ShellSteps
 {
+    public const string Kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
+
     /// <summary>Returns a sentence, followed by commands that run as root.</summary>
     public static Message Step(Message sentence, params IEnumerable<string> commands)
         => commands.Aggregate(sentence, (before, command) => before + Command($"sudo {command}"));

@@ -17,6 +17,8 @@ internal static partial class CommandText
         => new CommandLine(topology.Path is { } path ? $"{cmdlet} {Quote(path)}" : $"$topology | {cmdlet}")
             .Append(arguments).WithPaths(topology.Path);
 
+    public static CommandLine Status(EtcdTopology topology, string stagingPath) => WithStaging(topology, stagingPath, "Get-EtcdCluster");
+
     /// <summary>Returns the command line that reads the logs of these members.</summary>
     public static CommandLine Log(EtcdTopology topology, params IEnumerable<string> members)
         => For(topology, "Get-EtcdLog", $"-Member {string.Join(", ", members.Select(Argument))}");

@@ -37,8 +37,6 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         PlannedEarlier = state.PlannedEarlier.Select(item => item.Key).ToHashSet(),
     };
 
-    private CommandLine StatusCommand => CommandText.WithStaging(context.Topology, context.StagingPath, "Get-EtcdCluster");
-
     public Task StopAsync(string snapshotPath)
     {
         HashSet<string> keys =
@@ -135,7 +133,7 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         string reason = missing.Length > 0 ? $"It stays stopped until these objects are restored: {missing}." : "Its start has failed.";
         return !Controllers.MayBeStopped ? null
             : $"kube-controller-manager is stopped, so Kubernetes creates no Pods. {reason} "
-                + "To resume or abandon the restore, run:" + StatusCommand;
+                + "To resume or abandon the restore, run:" + CommandText.Status(context.Topology, context.StagingPath);
     }
 
     private Task<string?> ReadBackAsync(StoredObject item, long revision, CancellationToken cancellationToken)

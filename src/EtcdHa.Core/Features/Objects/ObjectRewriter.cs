@@ -61,7 +61,7 @@ internal sealed class ObjectRewriter(
             group PosixShell.Word(item.Key.Name) by (Type: formats.TypeOf(item), item.Key.Namespace) into same
             let space = same.Key.Namespace.Length == 0 ? "" : $"-n {PosixShell.Word(same.Key.Namespace)} "
             from names in same.Chunk(NamesInCommand)
-            select $"kubectl --kubeconfig /etc/kubernetes/admin.conf patch --type merge -p {{}} {space}-- "
+            select $"{ShellSteps.Kubectl} patch --type merge -p {{}} {space}-- "
                 + $"{PosixShell.Word(same.Key.Type)} {string.Join(' ', names)}";
         return ShellSteps.Step(
             "These objects were not rewritten, and may still have an old encryption key or storage version:\n"

@@ -26,7 +26,7 @@ internal sealed class RestoreObjectsProcedure(
 
     private ClusterObjects Cluster => new(Context, Context.Facts.View.Endpoint!);
 
-    private CommandLine StatusCommand => CommandText.WithStaging(Topology, Context.StagingPath, "Get-EtcdCluster");
+    private CommandLine StatusCommand => CommandText.Status(Topology, Context.StagingPath);
 
     protected override ProcedurePlan Plan(ObjectRestoreState state)
     {

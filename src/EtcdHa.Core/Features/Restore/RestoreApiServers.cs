@@ -145,7 +145,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
                 if (queries.Any((await host.QueryAsync(queries, cancellationToken)).Of))
                 {
                     context.Events.Warning($"kube-controller-manager is still stopped on {host.HostName}. For the next step, run:"
-                        + CommandText.WithStaging(Topology, context.StagingPath, "Get-EtcdCluster"));
+                        + CommandText.Status(Topology, context.StagingPath));
                 }
             }
             catch (EtcdHaException e)

@@ -145,9 +145,14 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     /// <summary>Returns a warning about the columns of a row that belong to no parameter; null if there are none.</summary>
     internal static string? UnknownColumnsWarning(PSObject? row)
     {
+        if (row?.BaseObject is not PSCustomObject)
+        {
+            return null;
+        }
+
         IEnumerable<string> known = new CommandMetadata(typeof(NewEtcdMemberCommand)).Parameters.Values
             .SelectMany(parameter => parameter.Aliases.Append(parameter.Name));
-        IEnumerable<string> columns = row?.BaseObject is PSCustomObject ? row.Properties.Select(property => property.Name) : [];
+        IEnumerable<string> columns = row.Properties.Select(property => property.Name);
         string unknown = TerminalText.Line(string.Join(", ", columns.Except(known, StringComparer.OrdinalIgnoreCase)));
         return unknown.Length == 0 ? null : $"These columns are ignored, because New-EtcdMember has no such parameters: {unknown}.";
     }

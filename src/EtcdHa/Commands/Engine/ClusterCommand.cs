@@ -183,7 +183,7 @@ public abstract class ClusterCommand : MemberCommand
     {
         foreach (ClusterWork cluster in _unfinished.Values)
         {
-            CommandLine status = CommandText.WithStaging(cluster.Topology, cluster.StagingPath, "Get-EtcdCluster");
+            CommandLine status = CommandText.Status(cluster.Topology, cluster.StagingPath);
             string phase = cluster.LastPhase is { } last ? $" The last phase that had begun was: {last}." : "";
             Host.Warn(
                 $"{MyInvocation.MyCommand.Name} was interrupted on {cluster.Topology}.{phase} To resume, run the same command again. "
