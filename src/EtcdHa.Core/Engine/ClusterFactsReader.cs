@@ -24,10 +24,10 @@ internal sealed class ClusterFactsReader(
     // The hosts that were connected, and whose inspection took longer than a dead host is waited for, or did not finish.
     private readonly ConcurrentDictionary<EtcdMember, bool> _slow = new();
 
-    private readonly TaskCompletionSource<ClusterFacts> _queried = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Task<ClusterFacts>> _queried = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes with the hosts and the members' health, so that a higher layer need not wait for the other facts.</summary>
-    public Task<ClusterFacts> Queried => _queried.Task;
+    public Task<ClusterFacts> Queried => _queried.Task.Unwrap();
 
     /// <summary>The change that the command is about to make; null if the command changes nothing.</summary>
     public ChangeRequest? Request { get; init; }
@@ -83,9 +83,9 @@ internal sealed class ClusterFactsReader(
 
     private async Task<ClusterFacts> WithEtcdAsync(Task<ClusterFacts> inspecting, FactParts parts, CancellationToken cancellationToken)
     {
-        ClusterFacts facts = await QueryAsync(inspecting, parts, cancellationToken);
-        _queried.TrySetResult(facts);
-        facts = await WithDetailsAsync(facts, parts, cancellationToken);
+        Task<ClusterFacts> querying = QueryAsync(inspecting, parts, cancellationToken);
+        _queried.TrySetResult(querying);
+        ClusterFacts facts = await WithDetailsAsync(await querying, parts, cancellationToken);
 
         // Only the database shows which members the cluster has removed.
         bool needsRemoved = facts.ListVerdict.InDoubt.Count > 0 || facts.Absent.Any(other => other.Content == HostContent.OwnData);

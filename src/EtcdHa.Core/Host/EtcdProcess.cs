@@ -45,6 +45,9 @@ internal sealed record EtcdProcess(
     /// <summary>Whether this etcd process has opened a database outside the topology's data directory.</summary>
     public bool HoldsOtherData { get; init; }
 
+    /// <summary>The host's path of that other data directory; null if there is none, or if only a container has that path.</summary>
+    public string? OtherDataDirectory { get; init; }
+
     /// <summary>Waits up to two seconds for any etcd process to appear, and does not report whether one did.</summary>
     public static HostQuery WaitForAny { get; } = new(PosixShell.Uptime + """
         uptime
@@ -103,7 +106,8 @@ internal sealed record EtcdProcess(
         EtcdCommandLine settings = EtcdCommandLine.Read(words, Words(environment), Words(config));
         return new EtcdProcess(id, startedAt, fields[2], fields[3] == "yes", [.. ports.Distinct()], words, settings)
         {
-            HoldsOtherData = fields[3] == "other",
+            HoldsOtherData = fields[3] is "other" or ['/', ..],
+            OtherDataDirectory = fields[3].StartsWith('/') ? fields[3] : null,
         };
     }
 

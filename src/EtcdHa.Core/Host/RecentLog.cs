@@ -39,8 +39,7 @@ internal sealed partial record RecentLog(IReadOnlyList<LogEvent> Events, TimeSpa
 
     /// <summary>
     /// The last restarts, if no intervention explains them, and if etcd had served clients before the newest one. The kubelet keeps the
-    /// logs
-    /// of only two containers, so there may have been more.
+    /// logs of only two containers, so there may have been more.
     /// </summary>
     public IReadOnlyList<LogEvent> Restarts
     {

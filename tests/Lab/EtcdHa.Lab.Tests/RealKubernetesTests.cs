@@ -86,6 +86,7 @@ public sealed class RealKubernetesTests
         string[] controllers = [.. controlPlane.Select(ControllerProcesses)];
 
         folder.Succeed(RestoreShop);
+        KubernetesOperator.RequireOk(folder);
 
         Assert.Equal(uids, shop.Uids());
         Assert.Equal(apiServers, controlPlane.Select(host => host.ApiServerProcess()));
@@ -179,6 +180,7 @@ public sealed class RealKubernetesTests
         MemberData.LoseHost(spare);
 
         folder.Succeed($"$rollback = T | {Restore} -BackupPath ./backups -Rollback", timeout);
+        KubernetesOperator.RequireOk(folder);
         Assert.Equal(["in-the-backup"], ConfigMaps(controlPlane));
         folder.Succeed($"T | {Restore} -BackupPath $rollback.Details.UndoSnapshotPath -Rollback", timeout);
         Assert.Equal(["newer"], ConfigMaps(controlPlane));
@@ -240,6 +242,7 @@ public sealed class RealKubernetesTests
 
         await client.WithoutFailuresAsync(
             "CA rotation", () => folder.Succeed("T | Update-EtcdCertificateAuthority", TimeSpan.FromMinutes(15)));
+        KubernetesOperator.RequireOk(folder);
 
         Assert.All(controlPlane, host => Assert.NotEqual(oldCa, host.Sha256(CaCertificate)));
         Assert.All(controlPlane, (host, index) => Assert.NotEqual(apiServers[index], host.ApiServerProcess()));
@@ -260,6 +263,7 @@ public sealed class RealKubernetesTests
         await client.WithoutFailuresAsync(
             "upgrade",
             () => folder.Succeed("T | Update-EtcdCluster -EtcdVersion ($lab.ImageTag -replace '-.*')", TimeSpan.FromMinutes(10)));
+        KubernetesOperator.RequireOk(folder);
         Assert.All(
             folder.Succeed("T | Test-EtcdClusterHealth").As<EtcdEndpointHealth>(), health => Assert.NotEqual("3.5.16", health.Version));
 
@@ -270,6 +274,7 @@ public sealed class RealKubernetesTests
             MemberData.LoseHost([.. hosts.Take(3).Where(host => host.Name != leader)]);
             folder.Succeed($"T | Restore-EtcdCluster -FromMember {leader} -ClusterName 'infra0,infra1,infra2'", TimeSpan.FromMinutes(10));
         });
+        KubernetesOperator.RequireOk(folder);
         client.RequireNothingLost();
     }
 

@@ -12,8 +12,11 @@ internal sealed class KubeletCheck : IHostCheck
 {
     public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
 
-    public HostQuery Query(CheckSubject subject)
-        => KubeletFacts.Query with { Steps = [new UnitStep(MemberSteps.KubeletUnit, [subject.Kubelet.DropInPath], "")] };
+    public HostQuery Query(CheckSubject subject) => KubeletFacts.Query with
+    {
+        Steps = [new UnitStep(MemberSteps.KubeletUnit, [subject.Kubelet.DropInPath], "")],
+        Needs = [.. KubeletFacts.Query.Needs, KubernetesNode.OverridingDropInQuery],
+    };
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
@@ -30,6 +33,13 @@ internal sealed class KubeletCheck : IHostCheck
         bool isConfigured = subject.Kind != HostKind.Dedicated || answer.State.Paths[subject.Kubelet.DropInPath].Kind == PathKind.File;
         CheckResult running = OfUnit(unit, isConfigured);
         running = running with { IsFixedByInstall = running.Severity == EtcdCheckSeverity.Error && subject.Kind == HostKind.Dedicated };
+        if (unit.IsRunning && answer.Of(KubernetesNode.OverridingDropInQuery) is { } dropIn)
+        {
+            running = Warn(
+                EtcdHostCheckKind.Kubelet, $"running, but {TerminalText.Line(dropIn)} makes it ignore kubeadm's kubeconfig",
+                "If this host is meant to be a Kubernetes node too, run Get-EtcdCluster for the next steps.");
+        }
+
         return [running, OfVersion(facts.Version!, subject.Topology.KubernetesVersion)];
     }
 

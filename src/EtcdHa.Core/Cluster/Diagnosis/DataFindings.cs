@@ -166,7 +166,7 @@ internal static class DataFindings
         {
             yield return new Finding(
                 MemberLagging, Warning, null, $"a member is {lag} entries behind",
-                Proposals.Inspect("Check the disk and network latency.", "Measure-EtcdCluster"));
+                Proposals.Measure);
         }
     }
 

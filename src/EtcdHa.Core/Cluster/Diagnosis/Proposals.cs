@@ -41,6 +41,8 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public static Proposal Inspect(string description, string cmdlet) => new(description, cmdlet) { Kind = EtcdActionKind.Inspect };
 
+    public static Proposal Measure => Inspect("Measure the disk and network latency.", "Measure-EtcdCluster");
+
     /// <summary>Returns the first step for a host that alone differs from the others.</summary>
     public static Proposal FindCause(EtcdMember member)
         => Manual($"Find out who has changed the host of {member}. If it was nobody in your team, see about_EtcdHa_BreakIn.", member);

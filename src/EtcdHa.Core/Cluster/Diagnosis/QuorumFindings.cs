@@ -76,7 +76,7 @@ internal static class QuorumFindings
         {
             yield return new Finding(
                 LeaderUnstable, Warning, null, "the members do not agree on the leader and the Raft term",
-                Proposals.Inspect("Check the disk and network latency.", "Measure-EtcdCluster")
+                Proposals.Measure
                     .If(EtcdActionCondition.ProblemPersists, "this is not a single election"));
         }
     }

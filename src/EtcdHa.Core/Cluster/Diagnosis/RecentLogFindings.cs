@@ -11,6 +11,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class RecentLogFindings
 {
     private const int Repeated = 3;
+    private const int MaxQuoted = 3;
 
     // The limit of the alert etcdHighNumberOfLeaderChanges in etcd's monitoring mixin.
     private const int FrequentElections = 4;
@@ -19,8 +20,6 @@ internal static class RecentLogFindings
 
     // gRPC waits at most this long before it connects again.
     private static readonly TimeSpan LongestRetry = TimeSpan.FromMinutes(2);
-
-    private static Proposal Measure => Proposals.Inspect("Measure the disk and network latency.", "Measure-EtcdCluster");
 
     public static IEnumerable<Finding> Of(ClusterFacts facts) =>
     [
@@ -56,7 +55,8 @@ internal static class RecentLogFindings
         string evidence = $"etcd was restarted {(restarts.Count == 1 ? "once" : $"at least {restarts.Count} times")} {InPeriod}, after it "
             + (wasStopped ? "was stopped with a signal, as for a failed liveness probe" : "crashed or was killed");
         Proposal read = Proposals.ReadLog(member) with { Description = $"Read why etcd has exited on {member}." };
-        yield return new(MemberRestarted, restarts.Count > 1 ? Warning : Info, member.Name, evidence, read, Measure.When(wasStopped))
+        yield return new(
+            MemberRestarted, restarts.Count > 1 ? Warning : Info, member.Name, evidence, read, Proposals.Measure.When(wasStopped))
         {
             IsSymptom = facts.Causes.Stopping(member) is not null,
         };
@@ -71,7 +71,7 @@ internal static class RecentLogFindings
                 DiskSlow, Warning, member.Name,
                 $"etcd logged 'slow fdatasync' {Times(syncs.Length)} {InPeriod}, and the last one took {syncs[0].Value}. "
                     + "Kubernetes components exit if their writes take that long",
-                Measure with { Sequel = "Then give etcd a faster disk, or stop the other programs that write to its disk." });
+                Proposals.Measure with { Sequel = "Then give etcd a faster disk, or stop the other programs that write to its disk." });
         }
     }
 
@@ -86,7 +86,10 @@ internal static class RecentLogFindings
         {
             yield return new(
                 LeaderUnstable, Warning, null, $"a leader was elected {Times(count)} {InPeriod}, without a restart or a leader transfer",
-                Measure with { Sequel = "If neither is slow, look for a lack of CPU or memory, and for pauses of the virtual machines." });
+                Proposals.Measure with
+                {
+                    Sequel = "If neither is slow, look for a lack of CPU or memory, and for pauses of the virtual machines.",
+                });
         }
     }
 
@@ -127,11 +130,11 @@ internal static class RecentLogFindings
         where row is { Passed: false, Metric: EtcdMetric.WalFsync or EtcdMetric.BackendCommit or EtcdMetric.PeerRoundTrip }
         group string.Create(CultureInfo.InvariantCulture, $"{row.Metric} {row.Value:0.###} s (limit {row.Limit} s)") by row.Member into slow
         select new Finding(
-            LatencyHigh, Info, slow.Key.Name, $"since etcd's start, the 99th percentile is {string.Join(", ", slow)}", Measure);
+            LatencyHigh, Info, slow.Key.Name, $"since etcd's start, the 99th percentile is {string.Join(", ", slow)}", Proposals.Measure);
 
     private static IEnumerable<Finding> OfWarnings(ClusterFacts facts) =>
         from one in Logs(facts)
-        let messages = string.Join("; ", Frequent(facts, one.Log).Order(StringComparer.Ordinal).Take(Repeated))
+        let messages = string.Join("; ", Frequent(facts, one.Log).Order(StringComparer.Ordinal).Take(MaxQuoted))
         where messages.Length > 0
         select new Finding(
             FrequentWarnings, Info, one.Member.Name, $"etcd warned {Times(RecentLog.MaxOfKind)} {InPeriod}: {messages}",

@@ -66,7 +66,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         InspectedHost? host = facts.HostOf(member);
         if (host?.Etcd.Own.FirstOrDefault(etcd => etcd.HoldsOtherData) is { } running)
         {
-            return running.Settings["data-dir"] is ['/', ..] path ? Word(path) : Unknown;
+            return (running.OtherDataDirectory ?? running.Settings["data-dir"]) is ['/', ..] path ? Word(path) : Unknown;
         }
 
         return host is { Data.Exists: false, ClusterId: null } ? Unknown : Word(Topology.DataDirectory);

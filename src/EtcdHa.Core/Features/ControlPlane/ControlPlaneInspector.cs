@@ -1,5 +1,6 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 
@@ -80,11 +81,21 @@ internal static class ControlPlaneInspector
     /// Checks whether kubeadm would configure an API server with stacked etcd, or with an endpoint that is not a member. A member that is
     /// only missing from the endpoints does no harm.
     /// </summary>
+    /// <param name="endpoints">The endpoints in kubeadm's ClusterConfiguration.</param>
+    /// <param name="working">Other URLs that are known to lead to the cluster, such as that of a load balancer.</param>
     public static async Task<bool> IsOutdatedAsync(
-        HostSession session, EtcdTopology topology, KubeadmConfigMap config, CancellationToken cancellationToken)
-        => config.Endpoints.Count == 0
-            || (await InspectKubeadmConfigAsync(session, topology, config.Text, KubeadmConfigMap.Name, cancellationToken))
-                .Any(row => row.State is not (EtcdExternalState.Ok or EtcdExternalState.Missing));
+        HostSession session, EtcdTopology topology, IReadOnlyList<string> endpoints, IEnumerable<string> working,
+        CancellationToken cancellationToken)
+    {
+        string[] others = [.. endpoints.Except(working).Except(topology.ClientUrls()).Take(ClaimedHost.MaxPerHost)];
+        if (others.Length == 0)
+        {
+            return endpoints.Count == 0;
+        }
+
+        IReadOnlyList<EtcdExternalEndpoint> rows = await CompareAsync(session, topology, others, cancellationToken);
+        return rows.Any(row => row.State is not (EtcdExternalState.Ok or EtcdExternalState.Missing));
+    }
 
     private static EtcdExternalEndpoint Row(EtcdTopology topology, string host, EtcdExternalSource source)
         => new() { Topology = topology, HostName = host, Source = source, Endpoint = "" };

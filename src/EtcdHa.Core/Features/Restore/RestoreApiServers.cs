@@ -297,7 +297,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
                 var update = new KubeadmConfigUpdate(Present, context.StagingPath, session, found);
                 await update.ObserveAsync(cancellationToken);
                 bool isDue = server.NeedsEndpoints
-                    || await ControlPlaneInspector.IsOutdatedAsync(session, Topology, found, cancellationToken);
+                    || await ControlPlaneInspector.IsOutdatedAsync(session, Topology, found.Endpoints, [], cancellationToken);
                 if (!isDue || await update.RunAsync(cancellationToken) is not null)
                 {
                     return;

@@ -162,7 +162,6 @@ internal sealed class ApiServerProbe(
             ? (await etcd.CallAsync(Topology, member, UidKey.Read(needsQuorum: true), cancellationToken)).Revision
             : facts.Kubernetes?.Revision;
 
-    // A member that is only missing from the endpoints does no harm, and neither does a load balancer that the API server uses too.
     private async Task<IReadOnlyList<string>?> OutdatedEndpointsAsync(ApiServerAnswers answers, CancellationToken cancellationToken)
     {
         if (answers is not { Configuration: { } text, UsesCluster: true } || Topology.ManagedBy != EtcdManager.EtcdHa)
@@ -172,8 +171,7 @@ internal sealed class ApiServerProbe(
 
         IReadOnlyList<string> urls = ObservedExternalEtcd.Read(text, KubeadmConfigMap.Name).Endpoints;
         IEnumerable<string> working = answers.Endpoints.Where(endpoint => endpoint.IsOfCluster == true).Select(endpoint => endpoint.Url);
-        ApiServerEndpoint[] others = await ResolveAsync([.. urls.Except(working)], cancellationToken);
-        return urls.Count == 0 || others.Any(endpoint => endpoint.Member is null) ? urls : null;
+        return await ControlPlaneInspector.IsOutdatedAsync(session, Topology, urls, working, cancellationToken) ? urls : null;
     }
 
     private async Task<ApiServerAnswers> WithEvidenceAsync(ApiServerAnswers answers, CancellationToken cancellationToken)

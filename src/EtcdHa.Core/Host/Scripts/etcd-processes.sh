@@ -17,6 +17,7 @@ other_data() {
     folder=$(ls -l "$process/fd/" 2>/dev/null | sed -n 's,.* -> \(/.*/member\)/snap/db$,\1,p' | head -n 1)
     if [ -n "$folder" ] && [ -d "$process/root$folder" ] && ! same_file "$process/root$folder" "$data/member"; then
         holds=other
+        case $folder in *'|'*) ;; *) ! same_file "$process/root$folder" "$folder" || holds=${folder%/member} ;; esac
     fi
 }
 listeners() {

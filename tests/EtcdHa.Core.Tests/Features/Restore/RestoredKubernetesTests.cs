@@ -44,7 +44,7 @@ public sealed class RestoredKubernetesTests
         Assert.DoesNotContain("local", text, StringComparison.Ordinal);
 
         async Task<bool> IsOutdatedAsync() => await ControlPlaneInspector.IsOutdatedAsync(
-            host.Session, topology, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!, Token);
+            host.Session, topology, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!.Endpoints, [], Token);
     }
 
     [Theory]

@@ -73,6 +73,11 @@ public sealed class CauseTests(OwnClusters clusters)
             StopsEtcd = true,
             ByHand = ("remove that flag", $"sed -i /--removed=/d {MemberData.Manifest}"),
         }),
+        Row("listen-address", OneStacked, [0], ManifestInvalid, new("sed -i '/listen-peer/s/10.0.0./&20/' /var/tmp/etcd.yaml")
+        {
+            StopsEtcd = true,
+            ByHand = ("Give the host that address", $"sed -i s/10.0.0.20/10.0.0./ {MemberData.Manifest}"),
+        }),
         Row("second-manifest", OneStacked, [0], DuplicateManifest, new(
             $"sed 's/--data-dir=/--removed-flag=/' {MemberData.Manifest} > {MemberData.Manifest}.bak")),
 

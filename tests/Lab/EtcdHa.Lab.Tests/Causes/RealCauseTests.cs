@@ -12,17 +12,21 @@ public sealed class RealCauseTests
     private readonly LabHost _node = LabEnvironment.Hosts(1)[0];
 
 
-    [LabFact]
-    public void Kubectl_works_again_after_all_certificates_have_expired()
+    // The second row is kubernetes/kubeadm#2054: that command does not renew the kubelet's certificate.
+    [LabTheory]
+    [InlineData(":")]
+    [InlineData("kubeadm certs renew all --config kubeadm-config.yaml")]
+    public void Kubectl_works_again_after_all_certificates_have_expired(string firstAttempt)
     {
         using RealLab lab = Init();
-        _node.Root("""
+        _node.Root($$"""
             cd /root
             { cat kubeadm-config.yaml; echo 'certificateValidityPeriod: 1s'; } > short.yaml
             kubeadm certs renew all --config short.yaml
             own=/var/lib/kubelet/pki/kubelet-client-current.pem
             { openssl x509 -in $own -CA /etc/kubernetes/pki/ca.crt -CAkey /etc/kubernetes/pki/ca.key -days 0; openssl pkey -in $own; } > pem
             cat pem > $own
+            {{firstAttempt}}
             sleep 2
             pkill -KILL -x 'etcd|kube-apiserver'
             systemctl restart kubelet

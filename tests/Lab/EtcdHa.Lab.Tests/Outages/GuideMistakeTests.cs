@@ -74,6 +74,54 @@ public sealed class GuideMistakeTests(OwnClusters clusters)
             => host.TryRoot("curl -s http://127.0.0.1:2381/metrics | grep -cx 'etcd_server_is_leader 1'").ExitCode == 0;
     }
 
+    // kubernetes/kubernetes#74340. A pause that begins during a write has the same effect as a slow disk.
+    [LabFact]
+    public void Slow_writes_are_reported_while_all_members_are_healthy()
+    {
+        string root = Build();
+        _hosts[0].Root(
+            """
+            cd /etc/kubernetes/pki/etcd
+            curl -s --parallel --parallel-max 8 --cacert ca.crt --cert peer.crt --key peer.key -d '{"key":"YQ=="}' \
+                'https://127.0.0.1:2379/v3/kv/put?[1-200000]' >/dev/null 2>&1 &
+            until [ "$(cat /var/log/pods/*/etcd/*.log | grep -c 'slow fdatasync')" -ge 3 ]; do
+                pkill -STOP -x etcd; sleep 1.1; pkill -CONT -x etcd; sleep 0.4
+            done
+            kill $!
+            """,
+            timeoutSec: 240);
+
+        using OperatorFolder folder = new KubernetesOperator(root, null).Import();
+        EtcdClusterStatus status = KubernetesOperator.ReadStatus(folder);
+
+        Assert.Contains(status.Findings, finding => finding is { Id: DiskSlow, IsProblem: true, Members: ["infra0"] });
+        Assert.Contains(status.NextSteps, step => step.Cmdlet == "Measure-EtcdCluster");
+    }
+
+    // kubernetes/kubernetes#89595.
+    [LabFact]
+    public void Members_that_were_each_restored_from_their_own_snapshot_get_the_same_data()
+    {
+        string root = Build();
+        string peers = string.Join(',', _hosts.Select(host => $"{host.Name}=https://{host.Address}:2380"));
+        foreach (LabHost host in _hosts)
+        {
+            host.Ctl($"""
+                ctl put last {host.Name}
+                ctl snapshot save /var/lib/etcd/own.db
+                podman exec etcd-etcd etcdutl snapshot restore /var/lib/etcd/own.db --data-dir /var/lib/etcd/new --name {host.Name} \
+                    --initial-cluster {peers} --initial-advertise-peer-urls https://{host.Address}:2380
+                """);
+        }
+
+        MemberData.WhileStopped(_hosts, "cd /var/lib/etcd; rm -r member; mv new/member .");
+        Parallel.ForEach(_hosts, host => host.Root("until curl -s http://127.0.0.1:2381/health | grep -c true; do sleep 1; done"));
+
+        Assert.NotEmpty(new KubernetesOperator(root, null) { Answers = ~ProblemPersists }.Rescue());
+
+        Assert.Single(_hosts.Select(host => host.Ctl("ctl get last --consistency=s")).Distinct());
+    }
+
     private static void AwaitHealth(LabHost host) => host.Ctl("for try in $(seq 200); do ctl get kept && exit; sleep 0.5; done; exit 1");
 
     private string Build()
