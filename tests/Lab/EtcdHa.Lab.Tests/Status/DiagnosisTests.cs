@@ -36,7 +36,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
             RunEtcdctl(folder, "--user root:secret" + advised["etcdctl".Length..]);
         }
 
-        Assert.Equal(EtcdClusterState.Ok, Status(folder).State);
+        Assert.DoesNotContain(Status(folder).Findings, left => left.IsProblem);
     }
 
     // Found by seed 2001 of the random sequences, where full disks made etcd crash.
