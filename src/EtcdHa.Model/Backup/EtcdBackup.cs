@@ -33,7 +33,7 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>When the backup was taken, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>The member that the snapshot was taken from.</summary>
+    /// <summary>The member that the snapshot was taken from, or the database that it was salvaged from.</summary>
     public required string Source { get; init; }
 
     /// <summary>The result of verifying the snapshot when the backup was taken.</summary>

@@ -16,7 +16,11 @@ public sealed record EtcdSnapshot : ICompactJson, IEtcdTestResult
     public EtcdSnapshotIntegrity Integrity
         => Findings.Any(f => f.Fault > EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.Invalid
         : Findings.Any(f => f.Fault == EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.NoChecksum
+        : IsSalvaged ? EtcdSnapshotIntegrity.Salvaged
         : EtcdSnapshotIntegrity.Verified;
+
+    /// <summary>Whether <c>Repair-EtcdDatabase</c> wrote the snapshot. The mark is in the file, and is not restored with it.</summary>
+    public bool IsSalvaged { get; init; }
 
     /// <summary>The problems found in the snapshot file; empty if the file is exactly as etcd wrote it.</summary>
     public IReadOnlyList<EtcdSnapshotFinding> Findings { get; init => field = IndexedList.Of(value); }

@@ -14,4 +14,7 @@ public enum EtcdSnapshotIntegrity
 
     /// <summary>The file is a damaged or incomplete etcd snapshot, or is not an etcd snapshot at all.</summary>
     Invalid,
+
+    /// <summary>The file is exactly what <c>Repair-EtcdDatabase</c> wrote. Its data is from a damaged database, and may be wrong.</summary>
+    Salvaged,
 }

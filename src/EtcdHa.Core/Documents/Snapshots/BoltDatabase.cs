@@ -12,11 +12,11 @@ namespace EtcdHa.Core.Documents.Snapshots;
 internal sealed class BoltDatabase
 {
     // In bytes. bbolt may put four key-value pairs on a page, however large they are, and etcd recommends requests of at most 10 MiB.
-    private const int MaxPageLength = 48 << 20;
+    public const int MaxPageLength = 48 << 20;
 
     // In bytes. A branch page holds no values, only keys of at most 32 KiB each.
     private const int MaxBranchLength = 1 << 20;
-    private const int MaxTreeDepth = 32;
+    public const int MaxTreeDepth = 32;
 
     // etcd uses only ten buckets.
     private const int MaxBuckets = 100;
@@ -29,12 +29,13 @@ internal sealed class BoltDatabase
     private byte[] _page;
 
     /// <param name="stream">A seekable stream in which the database starts at position 0.</param>
+    /// <param name="meta">Null for the file's own meta page.</param>
     /// <exception cref="SnapshotDamageException">The stream is not a bbolt database, or is truncated.</exception>
-    public BoltDatabase(Stream stream, CancellationToken cancellationToken)
+    public BoltDatabase(Stream stream, CancellationToken cancellationToken, BoltMeta? meta = null)
     {
         _stream = stream;
         _cancellationToken = cancellationToken;
-        _meta = BoltMeta.Find(stream)
+        _meta = meta ?? BoltMeta.Find(stream)
             ?? throw new SnapshotDamageException(EtcdSnapshotFault.NotDatabase, "the file has no valid bbolt meta page");
         if (_meta.PageCount > (ulong)(stream.Length / _meta.PageSize))
         {

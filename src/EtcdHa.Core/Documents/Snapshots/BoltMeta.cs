@@ -18,6 +18,12 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
     private const uint Magic = 0xED0CDAED;
     private const uint Version = 2;
 
+    /// <summary>Whether Repair-EtcdDatabase has written the file.</summary>
+    public bool IsSalvaged { get; init; }
+
+    // The mark follows the metadata. So it stays with a copied file, but not with a restored cluster: bbolt's first write clears it.
+    private static ReadOnlySpan<byte> SalvageMark => "salvaged by EtcdHa"u8;
+
     /// <summary>Returns the newest valid meta page, or null if neither is valid.</summary>
     public static BoltMeta? Find(Stream stream)
     {
@@ -36,7 +42,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
     /// <summary>Returns null if no valid meta page is at this byte position.</summary>
     public static BoltMeta? ReadAt(Stream stream, long position)
     {
-        Span<byte> bytes = stackalloc byte[HeaderLength + SummedLength + sizeof(ulong)];
+        Span<byte> bytes = stackalloc byte[HeaderLength + SummedLength + sizeof(ulong) + SalvageMark.Length];
         stream.Position = position;
         if (stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) < bytes.Length)
         {
@@ -60,7 +66,28 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
             BinaryPrimitives.ReadUInt64LittleEndian(meta[16..]),
             freelist == ulong.MaxValue ? null : freelist,
             BinaryPrimitives.ReadUInt64LittleEndian(meta[40..]),
-            BinaryPrimitives.ReadUInt64LittleEndian(meta[48..]));
+            BinaryPrimitives.ReadUInt64LittleEndian(meta[48..]))
+        {
+            IsSalvaged = meta.EndsWith(SalvageMark),
+        };
+    }
+
+    /// <param name="id">0 or 1.</param>
+    public byte[] ToPage(ulong id)
+    {
+        byte[] page = new byte[PageSize];
+        BinaryPrimitives.WriteUInt64LittleEndian(page, id);
+        BinaryPrimitives.WriteUInt16LittleEndian(page.AsSpan(8), (ushort)BoltPage.Kinds.Meta);
+        Span<byte> meta = page.AsSpan(HeaderLength);
+        BinaryPrimitives.WriteUInt32LittleEndian(meta, Magic);
+        BinaryPrimitives.WriteUInt32LittleEndian(meta[4..], Version);
+        BinaryPrimitives.WriteInt32LittleEndian(meta[8..], PageSize);
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[16..], Root);
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[32..], Freelist ?? ulong.MaxValue);
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[40..], PageCount);
+        (IsSalvaged ? SalvageMark : []).CopyTo(meta[(SummedLength + sizeof(ulong))..]);
+        Renumber(page, Transaction);
+        return page;
     }
 
     /// <summary>Writes a new transaction ID into a valid meta page, and updates the page's checksum.</summary>

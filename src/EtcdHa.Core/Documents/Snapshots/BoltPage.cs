@@ -9,8 +9,7 @@ namespace EtcdHa.Core.Documents.Snapshots;
 internal ref struct BoltPage
 {
     public const int HeaderLength = 16;
-
-    private const int ElementLength = 16;
+    public const int ElementLength = 16;
     private readonly ReadOnlySpan<byte> _from;
     private readonly ReadOnlySpan<byte> _to;
     private int _next;
@@ -32,6 +31,7 @@ internal ref struct BoltPage
     {
         Branch = 1,
         Leaf = 2,
+        Meta = 4,
         Freelist = 16,
     }
 

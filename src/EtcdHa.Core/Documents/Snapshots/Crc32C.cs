@@ -10,6 +10,14 @@ internal struct Crc32C()
 
     public readonly uint Value => ~_state;
 
+    /// <param name="seed">The checksum of the preceding data, as in Go's crc32.Update.</param>
+    public static uint Of(ReadOnlySpan<byte> data, uint seed = 0)
+    {
+        var sum = new Crc32C { _state = ~seed };
+        sum.Append(data);
+        return sum.Value;
+    }
+
     public void Append(ReadOnlySpan<byte> data)
     {
         uint state = _state;

@@ -8,11 +8,14 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal readonly ref struct EtcdEntry
 {
-    private const int RevisionLength = 17;
-    private const int WireVarint = 0;
-    private const int WireBytes = 2;
-    private const ulong KeyField = 1;
-    private const ulong ValueField = 5;
+    /// <summary>In bytes. The revision of a tombstone has one more.</summary>
+    public const int RevisionLength = 17;
+
+    public const int KeyField = 1;
+    public const int CreateRevisionField = 2;
+    public const int ModRevisionField = 3;
+    public const int ValueField = 5;
+    public const int LeaseField = 6;
 
     /// <exception cref="SnapshotDamageException">The entry's revision or content is malformed.</exception>
     public EtcdEntry(ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record)
@@ -20,29 +23,22 @@ internal readonly ref struct EtcdEntry
         (Revision, IsDeletion) = ReadRevision(revision);
 
         // The protobuf message may be empty: a restore with --bump-revision writes one to raise the revision.
-        while (!record.IsEmpty)
+        ProtobufReader fields = new(record);
+        while (fields.Next())
         {
-            ulong tag = Varint(ref record);
-            ulong number = (tag & 7) is WireVarint or WireBytes ? Varint(ref record) : throw Malformed();
-            if ((tag & 7) == WireBytes)
+            if (fields.Field == KeyField)
             {
-                if (number > (ulong)record.Length)
-                {
-                    throw Malformed();
-                }
-
-                ulong field = tag >> 3;
-                if (field == KeyField)
-                {
-                    Key = record[..(int)number];
-                }
-                else if (field == ValueField)
-                {
-                    Value = record[..(int)number];
-                }
-
-                record = record[(int)number..];
+                Key = fields.Bytes;
             }
+            else if (fields.Field == ValueField)
+            {
+                Value = fields.Bytes;
+            }
+        }
+
+        if (fields.IsMalformed)
+        {
+            throw Malformed();
         }
     }
 
@@ -70,20 +66,13 @@ internal readonly ref struct EtcdEntry
         return main >= 0 ? (main, isDeletion) : throw Malformed();
     }
 
-    private static ulong Varint(ref ReadOnlySpan<byte> bytes)
+    public static byte[] WriteRevision(long main, long sub)
     {
-        ulong value = 0;
-        for (int i = 0; i < bytes.Length && i < 10; i++)
-        {
-            value |= (ulong)(bytes[i] & 0x7f) << (7 * i);
-            if (bytes[i] < 0x80)
-            {
-                bytes = bytes[(i + 1)..];
-                return value;
-            }
-        }
-
-        throw Malformed();
+        byte[] bytes = new byte[RevisionLength];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, main);
+        bytes[8] = (byte)'_';
+        BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(9), sub);
+        return bytes;
     }
 
     private static SnapshotDamageException Malformed()

@@ -51,6 +51,9 @@ internal sealed record ObjectContent(string ApiVersion, string Uid)
     /// <summary>The claim of a volume; null if the volume has never been bound.</summary>
     public BoundClaim? Claim { get; init; }
 
+    /// <summary>Whether a volume's claim existed when Kubernetes last examined the volume.</summary>
+    public bool IsBound { get; init; }
+
     /// <summary>Whether the storage of a volume survives its claim.</summary>
     public bool IsRetained { get; init; }
 
@@ -103,6 +106,7 @@ internal sealed record ObjectContent(string ApiVersion, string Uid)
             ObjectKey.Volumes => content with
             {
                 Claim = ClaimOf(Spec()["claimRef", 4]),
+                IsBound = root["status", 3]["phase", 1].Text == "Bound",
                 IsRetained = Spec()["persistentVolumeReclaimPolicy", 5].Text == "Retain",
             },
             ObjectKey.Claims => content with { Volume = ObjectKey.Below(ObjectKey.Volumes, Spec()["volumeName", 3].Text) },

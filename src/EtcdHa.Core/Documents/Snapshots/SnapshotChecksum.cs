@@ -12,10 +12,12 @@ internal static class SnapshotChecksum
     // A tool that opens a snapshot for writing adds empty transactions; etcdutl hashkv adds one or two. Up to this many are tolerated.
     private const int MaxTransactions = 4;
 
+    public static bool IsIn(Stream snapshot) => snapshot.Length % SectorLength == SHA256.HashSizeInBytes;
+
     /// <returns>The SHA-256 of the whole file in lower-case hex, and a finding if the checksum is missing or wrong.</returns>
     public static (string Sha256, EtcdSnapshotFinding? Finding) Check(Stream snapshot, CancellationToken cancellationToken)
     {
-        bool hasChecksum = snapshot.Length % SectorLength == SHA256.HashSizeInBytes;
+        bool hasChecksum = IsIn(snapshot);
         long length = snapshot.Length - (hasChecksum ? SHA256.HashSizeInBytes : 0);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Append(snapshot, 0, length, [hash], cancellationToken);

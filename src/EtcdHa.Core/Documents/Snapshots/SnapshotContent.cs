@@ -84,6 +84,19 @@ internal sealed class SnapshotContent
         return new(content._members, content._removed);
     }
 
+    /// <summary>Decodes the records of one bucket other than <c>key</c>.</summary>
+    /// <exception cref="SnapshotDamageException">A record is malformed.</exception>
+    public static EtcdSnapshot Decode(string bucket, IEnumerable<(byte[] Key, byte[] Value)> records)
+    {
+        var content = new SnapshotContent(new() { Path = "", Length = 0, Sha256 = "" });
+        foreach ((byte[] key, byte[] value) in records)
+        {
+            content.Add(bucket, key, value);
+        }
+
+        return content._snapshot with { Members = content._members };
+    }
+
     private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)
     {
         IReadOnlyList<BoltDatabase.Bucket> buckets = database.Buckets();

@@ -22,7 +22,8 @@ internal static class SnapshotReader
 
     private static EtcdSnapshot ReadContent(Stream snapshot, string path, CancellationToken cancellationToken)
     {
-        var empty = new EtcdSnapshot { Path = path, Length = snapshot.Length, Sha256 = "" };
+        bool isSalvaged = BoltMeta.Find(snapshot) is { IsSalvaged: true };
+        var empty = new EtcdSnapshot { Path = path, Length = snapshot.Length, Sha256 = "", IsSalvaged = isSalvaged };
         try
         {
             EtcdSnapshot content = SnapshotContent.Read(snapshot, empty, cancellationToken);

@@ -1,0 +1,131 @@
+namespace EtcdHa.Core.Documents.Snapshots.Salvage;
+
+/// <summary>What is left of the bucket <c>key</c> below one root. It distinguishes the current pages from free ones.</summary>
+internal sealed class KeyTree
+{
+    private readonly PageScan _scan;
+    private readonly HashSet<long> _reached = [];
+    private long _last;
+
+    // The end of the last unreadable range that begins at or below the compact revision.
+    private long _endOfOldHoles = -1;
+
+    /// <param name="root">Null if no page lists the buckets.</param>
+    public KeyTree(PageScan scan, RootPage? root)
+    {
+        _scan = scan;
+        Root = root;
+        CompactRevision = root is null ? scan.Compacted.Select(range => range.To).DefaultIfEmpty().Max() : root.CompactRevision;
+        long page = root is null ? -1 : scan.Roots[root.Id];
+        if (page != 0)
+        {
+            Walk(page, first: null, end: long.MaxValue, depth: 0);
+        }
+
+        // A stale page can look like a valid, almost empty tree.
+        RequireNext(scan.HighestRevision + 1);
+    }
+
+    public RootPage? Root { get; }
+
+    public long CompactRevision { get; }
+
+    /// <summary>Whether every page is valid, and no revision since the last compaction is missing.</summary>
+    public bool IsComplete { get; private set; } = true;
+
+    /// <summary>The highest revision in the tree.</summary>
+    public long Revision => Math.Max(_last, CompactRevision);
+
+    // A branch shows the gaps between its leaves.
+    private (long From, long To)[] Gaps => field ??= Merged(
+    [
+        .. _scan.Compacted,
+        .. from page in _scan.KeyPages.Values
+           from pair in page.Children?.Zip(page.Children.Skip(1)) ?? []
+           let last = Find(pair.First.Page, pair.First.First) is { Children: null } leaf ? leaf.Last : null
+           where last + 1 < pair.Second.First
+           select (last.Value + 1, pair.Second.First - 1),
+    ]);
+
+    private HashSet<long> WithParent => field ??=
+    [
+        .. _scan.KeyPages.Values.SelectMany(page => page.Children ?? []).Where(child => Find(child.Page, child.First) is not null)
+            .Select(child => child.Page),
+    ];
+
+    public bool Has(FoundVersion version) => _reached.Contains(version.Leaf);
+
+    /// <summary>Checks whether a version is on a free page, and the tree would have any version that has replaced it.</summary>
+    public bool RulesOut(FoundVersion version)
+        => !Has(version) && version.Revision <= CompactRevision && version.Revision > _endOfOldHoles;
+
+    /// <summary>Checks for signs that a compaction has removed a version. Its key was then changed or deleted later.</summary>
+    public bool MayBeCompacted(FoundVersion version)
+    {
+        if (Has(version))
+        {
+            return false;
+        }
+
+        int next = ~Array.BinarySearch(Gaps, (version.Revision, long.MaxValue));
+        bool isInGap = next > 0 && Gaps[next - 1].To >= version.Revision;
+        return isInGap || (version.Revision <= CompactRevision && !WithParent.Contains(version.Leaf));
+    }
+
+    // Sorts the ranges, and extends each to the furthest end so far, so that one binary search finds a revision.
+    private static (long From, long To)[] Merged((long From, long To)[] ranges)
+    {
+        Array.Sort(ranges);
+        for (int i = 1; i < ranges.Length; i++)
+        {
+            ranges[i].To = Math.Max(ranges[i].To, ranges[i - 1].To);
+        }
+
+        return ranges;
+    }
+
+    private KeyPage? Find(long id, long? first)
+        => _scan.KeyPages.GetValueOrDefault(id) is { } page && page.First == (first ?? page.First) ? page : null;
+
+    private void Walk(long id, long? first, long end, int depth)
+    {
+        if (Find(id, first) is not { } page || page.Last > end || depth == BoltDatabase.MaxTreeDepth || !_reached.Add(id))
+        {
+            AddHole(first ?? 0, end);
+        }
+        else if (page.Children is { } children)
+        {
+            for (int i = 0; i < children.Length; i++)
+            {
+                Walk(children[i].Page, children[i].First, i + 1 < children.Length ? children[i + 1].First : end, depth + 1);
+            }
+        }
+        else if (page.Last is { } last)
+        {
+            RequireNext(page.First);
+            _last = last;
+        }
+        else
+        {
+            AddHole(page.First, end);
+        }
+    }
+
+    // An empty etcd is at revision 1, which has no entry.
+    private void RequireNext(long revision)
+    {
+        if (revision > Math.Max(1, Revision) + 1)
+        {
+            AddHole(_last, revision);
+        }
+    }
+
+    private void AddHole(long from, long to)
+    {
+        IsComplete = false;
+        if (from <= CompactRevision)
+        {
+            _endOfOldHoles = Math.Max(_endOfOldHoles, to);
+        }
+    }
+}

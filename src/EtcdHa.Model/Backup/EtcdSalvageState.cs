@@ -1,0 +1,23 @@
+namespace EtcdHa;
+
+/// <summary>What is wrong or doubtful about a key after <c>Repair-EtcdDatabase</c>.</summary>
+public enum EtcdSalvageState
+{
+    /// <summary>The key is not in the salvaged backup, although the database or its log shows that it existed.</summary>
+    Lost,
+
+    /// <summary>The namespace, definition, claim or volume is in the backup, and its deletion had begun. kubectl cannot undo that.</summary>
+    BeingDeleted,
+
+    /// <summary>The key is in the backup, but may have been deleted.</summary>
+    PossiblyDeleted,
+
+    /// <summary>The backup has a version of the key that may not be the last one.</summary>
+    PossiblyOutdated,
+
+    /// <summary>The key is in the backup. No damage was found in its value, but there may be some.</summary>
+    Unverified,
+
+    /// <summary>The key was left out because of -ExcludeKey.</summary>
+    Excluded,
+}

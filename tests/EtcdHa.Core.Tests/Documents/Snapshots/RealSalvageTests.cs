@@ -1,0 +1,139 @@
+using System.Collections.Concurrent;
+using EtcdHa.Core.Documents.Snapshots.Salvage;
+using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Tests.Staging;
+using Google.Protobuf;
+using Mvccpb;
+using static EtcdHa.EtcdSalvageState;
+
+namespace EtcdHa.Core.Tests.Documents.Snapshots;
+
+/// <summary>Salvages databases that real etcd has written, after the damage of a power loss (etcd-io/etcd#10722).</summary>
+[Integration]
+public sealed class RealSalvageTests(ITestOutputHelper output)
+{
+    private static readonly ConcurrentDictionary<string, WrittenDatabase> Written = [];
+
+    private static readonly Dictionary<string, double> LeastShare =
+        new() { ["5 s"] = 0.99, ["30 s"] = 0.95, ["meta"] = 1, ["ten pages"] = 0.98, ["tail"] = 0.85 };
+
+    public static TheoryData<string> Versions => ["3.4", "3.5"];
+
+    public static MatrixTheoryData<string, string, bool> Damage => new(["3.4", "3.5"], LeastShare.Keys, [false, true]);
+
+    [Theory]
+    [MemberData(nameof(Damage))]
+    public void Most_keys_come_back_and_no_torn_value_is_reported_as_sound(string version, string kind, bool hasLog)
+    {
+        WrittenDatabase written = Of(version);
+        List<(double Share, int Torn, int Extra, int Unlisted, int Listed)> tries = [];
+        for (int seed = 0; seed < 10; seed++)
+        {
+            SalvagedFile result = new(written.Damaged(kind, seed), hasLog ? written.Log : null);
+            string[] torn = [.. result.Keys.Where(key => written.History[key.Value.ModRevision] != key.Value.Value).Select(key => key.Key)];
+            string[] wrong = [.. written.Keys.Keys.Where(key => !written.Keys[key].Equals(result.Keys.GetValueOrDefault(key)))];
+            string[] extra = [.. result.Keys.Keys.Except(written.Keys.Keys)];
+            string[] unlisted = [.. wrong.Concat(extra).Where(key => !result.States.Contains(key))];
+
+            Assert.All(torn, key => Assert.Contains(Unverified, result.States[key]));
+            Assert.Empty(hasLog ? [.. torn, .. unlisted] : Array.Empty<string>());
+            tries.Add((1 - ((double)wrong.Length / written.Keys.Count), torn.Length, extra.Length, unlisted.Length, result.States.Count));
+        }
+
+        double median = tries.Select(one => one.Share).Order().Take(4..6).Average();
+        output.WriteLine($"etcd {version}, {kind}, log {hasLog}: {median:P1} of {written.Keys.Count}. At most {tries.Max(t => t.Torn)} torn, "
+            + $"{tries.Max(t => t.Extra)} extra, {tries.Max(t => t.Unlisted)} wrong but not listed, {tries.Max(t => t.Listed)} listed.");
+        Assert.InRange(median, LeastShare[kind], 1);
+    }
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public void An_intact_database_gives_exactly_its_keys_and_its_failed_transactions_cause_no_finding(string version)
+    {
+        WrittenDatabase written = Of(version);
+
+        SalvagedFile result = new(written.Database, written.Log);
+
+        Assert.True(result.Salvage.IsTreeIntact);
+        Assert.Equal(written.Keys, result.Keys);
+        Assert.Empty(result.Salvage.Findings);
+        Assert.Equal(written.Keys, new SalvagedFile(written.Database).Keys);
+    }
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public void Etcd_serves_a_salvaged_backup_with_its_leases_and_users_and_its_next_snapshot_is_not_marked(string version)
+    {
+        using TemporaryFolder folder = new();
+        SalvagedFile result = new(Of(version).Damaged("30 s", seed: 1), Of(version).Log);
+        File.WriteAllBytes(folder["salvaged.db"], result.Bytes);
+
+        using var etcd = PlainEtcd.Restore(PlainEtcd.ProgramOf(version), folder["salvaged.db"], folder["data"]);
+
+        Assert.Equal(result.Keys, etcd.ReadAll());
+        Assert.Equal("ada", etcd.Ctl("user", "list").Trim());
+        etcd.Ctl("lease", "revoke", $"{result.Keys.Values.Max(entry => entry.Lease):x}");
+        Assert.Equal(result.Keys.Values.Count(entry => entry.Lease == 0), etcd.ReadAll().Count);
+
+        // bbolt must be able to rebalance every page.
+        CancellationToken token = TestContext.Current.CancellationToken;
+        long revision = etcd.Kv.DeleteRange(new() { Key = ByteString.CopyFrom(1), RangeEnd = ByteString.CopyFrom(0) }, cancellationToken: token)
+            .Header.Revision;
+        etcd.Ctl("compact", "--physical", $"{revision}");
+        etcd.Ctl("snapshot", "save", folder["next.db"]);
+        Assert.Equal(EtcdSnapshotIntegrity.Verified, SnapshotVerifier.Read(folder["next.db"], token).Integrity);
+    }
+
+    [Fact]
+    public void Without_any_list_of_the_buckets_the_losses_are_reported_and_keys_with_a_lease_are_left_out()
+    {
+        using TemporaryFolder folder = new();
+        byte[] bytes = [.. Of("3.5").Database];
+        foreach (long page in new PageScan(new MemoryStream(bytes), CancellationToken.None).Roots.Keys)
+        {
+            Array.Clear(bytes, (int)page * 4096, 4096);
+        }
+
+        SalvagedFile result = new(bytes, Of("3.5").Log);
+
+        Assert.Equal(4, result.Salvage.Warnings().Count());
+        Assert.All(Of("3.5").Keys, key => Assert.Equal(key.Value.Lease == 0 ? key.Value : null, result.Keys.GetValueOrDefault(key.Key)));
+        File.WriteAllBytes(folder["salvaged.db"], result.Bytes);
+        using var etcd = PlainEtcd.Restore(PlainEtcd.ProgramOf("3.5"), folder["salvaged.db"], folder["data"]);
+        Assert.Equal(result.Keys, etcd.ReadAll());
+    }
+
+    [Fact]
+    public void A_stale_page_that_looks_like_a_small_valid_tree_is_not_trusted()
+    {
+        byte[] bytes = [.. Of("3.5").Database];
+        PageScan scan = new(new MemoryStream(bytes), CancellationToken.None);
+        int root = (int)scan.Roots[(long)scan.Meta!.Root];
+        int leaf = (int)scan.KeyPages.First(page => page.Value.Children is null && bytes[(page.Key * 4096) + 12] == 0).Key;
+        Array.Copy(bytes, (leaf * 4096) + 8, bytes, (root * 4096) + 8, 4096 - 8);
+        Assert.InRange(SalvagedFile.KeysIn(bytes).Count, 0, 20);
+
+        SalvagedFile result = new(bytes);
+
+        Assert.False(result.Salvage.IsTreeIntact);
+        Assert.Empty(Of("3.5").Keys.Except(result.Keys));
+    }
+
+    [Fact]
+    public void Random_changes_to_the_log_never_change_the_keys_of_an_intact_database()
+    {
+        WrittenDatabase written = Of("3.5");
+        Random random = new(1);
+        for (int round = 0; round < 20; round++)
+        {
+            byte[] log = written.Log[..(written.Log.AsSpan().LastIndexOfAnyExcept((byte)0) + 8)];
+            Span<byte> part = log.AsSpan(random.Next(log.Length - 9000), random.Next(9000));
+            part.Clear();
+            random.NextBytes(round % 2 == 0 ? part : []);
+
+            Assert.Equal(written.Keys, new SalvagedFile(written.Database, log).Keys);
+        }
+    }
+
+    private static WrittenDatabase Of(string version) => Written.GetOrAdd(PlainEtcd.ProgramOf(version), program => new(program));
+}

@@ -1,0 +1,50 @@
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.Snapshots.Salvage;
+using Mvccpb;
+
+namespace EtcdHa.Core.Tests.Documents.Snapshots;
+
+/// <summary>The result of a salvage in memory.</summary>
+internal sealed class SalvagedFile
+{
+    public SalvagedFile(byte[] database, byte[]? log = null)
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        Salvage = new(new(new MemoryStream(database, writable: false), token), new(log is null ? [] : [new MemoryStream(log)], token));
+        Salvage.Choose(isExcluded: null, token);
+        using MemoryStream file = new();
+        if (Salvage.Keys > 0)
+        {
+            Salvage.Write(file, token);
+            Snapshot = SnapshotReader.Read(file, "", token);
+            Assert.Equal((EtcdSnapshotIntegrity.Salvaged, Salvage.Keys), (Snapshot.Integrity, (int?)Snapshot.Keys));
+        }
+
+        Bytes = file.ToArray();
+        Keys = Salvage.Keys > 0 ? KeysIn(Bytes) : [];
+        States = Salvage.Findings.ToLookup(finding => finding.Key, finding => finding.State);
+    }
+
+    public DatabaseSalvage Salvage { get; }
+
+    /// <summary>Null if no key was found.</summary>
+    public EtcdSnapshot? Snapshot { get; }
+
+    public byte[] Bytes { get; }
+
+    public Dictionary<string, KeyValue> Keys { get; }
+
+    public ILookup<string, EtcdSalvageState> States { get; }
+
+    public static Dictionary<string, KeyValue> KeysIn(byte[] intact)
+    {
+        Dictionary<string, KeyValue> last = [];
+        BoltDatabase database = new(new MemoryStream(intact), CancellationToken.None);
+        database.Read(database.Buckets().Single(bucket => bucket.Name == "key"), (_, record) =>
+        {
+            KeyValue entry = KeyValue.Parser.ParseFrom(record);
+            last[entry.Key.ToStringUtf8()] = entry;
+        });
+        return last.Where(pair => pair.Value.CreateRevision > 0).ToDictionary();
+    }
+}
