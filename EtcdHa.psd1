@@ -64,6 +64,7 @@
         'Remove-EtcdBackup'
         'Remove-EtcdMember'
         'Remove-EtcdStaging'
+        'Repair-EtcdDatabase'
         'Repair-EtcdMember'
         'Restart-EtcdMember'
         'Restore-EtcdCluster'

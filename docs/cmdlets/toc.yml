@@ -78,6 +78,7 @@
   - href: Confirm-EtcdClusterData.md
   - href: Compare-EtcdSnapshot.md
   - href: Restore-EtcdObject.md
+  - href: Repair-EtcdDatabase.md
 - name: Upgrade and roll back
   items:
   - href: Update-EtcdCluster.md

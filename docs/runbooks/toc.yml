@@ -12,6 +12,7 @@
 - href: data-loss.md
 - href: last-member.md
 - href: rebuild.md
+- href: damaged-database.md
 - href: deleted-objects.md
 - href: rollback.md
 - href: restore-drill.md

@@ -82,12 +82,12 @@ internal sealed record TaskGroup(string Title, string[] Pages, CmdletHelp.Link B
             [
                 "docs/runbooks/disaster-recovery.md", "docs/runbooks/last-member.md", "docs/runbooks/rebuild.md",
                 "docs/runbooks/deleted-objects.md", "docs/runbooks/rollback.md", "docs/runbooks/data-loss.md",
-                "docs/runbooks/restore-drill.md"
+                "docs/runbooks/damaged-database.md", "docs/runbooks/restore-drill.md"
             ],
             new("etcd disaster recovery", Etcd + "op-guide/recovery/"),
             [
                 "Restore-EtcdCluster", "New-EtcdDrillCluster", "Confirm-EtcdClusterData", "Compare-EtcdSnapshot",
-                "Restore-EtcdObject",
+                "Restore-EtcdObject", "Repair-EtcdDatabase",
             ]),
         new(
             "Upgrade and roll back",

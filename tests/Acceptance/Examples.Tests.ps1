@@ -14,6 +14,7 @@ BeforeDiscovery {
         'Move-EtcdCluster'                                                    = 'a stacked cluster'
         'Compare-EtcdSnapshot|Restore-EtcdObject'                             = 'a snapshot with Kubernetes objects'
         'Confirm-EtcdClusterData'                                             = 'a cluster that has lost data'
+        'Repair-EtcdDatabase'                                                 = 'a damaged database'
         'Copy-EtcdBackup|-CopyCredentialsFile'                                = 'scheduled backups or S3 storage'
         'EtcdVersion 3\.6\.11 -HoldLast|-Downgrade|Update-EtcdCluster.* -Undo'= 'an upgrade to etcd 3.6'
         'EtcdMember.* -Address 10\.0\.1\.|(Restore|Drill).*=10\.0\.[12]\.'    = 'hosts in another network'

@@ -14,6 +14,7 @@ internal static partial class EtcdLog
     private const int MaximumLines = 2;
     private const string BehindLeader = "tocommit(";
     private const string LogDamage = "crc mismatch";
+    private const string BehindSnapshot = "snapshot file doesn't exist";
     private const string Removed = "has been permanently removed";
 
     // Reads the two newest log files, because a container that has just restarted has logged little. A file that has not changed for 10
@@ -36,7 +37,7 @@ internal static partial class EtcdLog
     // a panic alone does not count. Sources: etcd's server/storage and wal, and bbolt's db.go, page.go and freelist.
     private static readonly string[] DamageMessages =
     [
-        "snapshot file doesn't exist", LogDamage, "invalid database", "checksum error", "file size too small", "freepages:",
+        BehindSnapshot, LogDamage, "invalid database", "checksum error", "file size too small", "freepages:",
         "invalid freelist page", "already freed", "Page expected to be", "invalid page type", "unexpected type/flags",
         "fatal error: fault",
     ];
@@ -124,6 +125,10 @@ internal static partial class EtcdLog
 
     /// <summary>Whether messages from <c>LastErrors</c> say that etcd cannot open the member's data because it is damaged.</summary>
     public static bool ReportsDamage(string errors) => DamageMessages.Any(words => errors.Contains(words, StringComparison.Ordinal));
+
+    /// <summary>Whether bbolt itself has rejected the database. A database that is only older than the Raft log can be valid.</summary>
+    public static bool ReportsDatabaseDamage(string errors)
+        => DamageMessages.Except([BehindSnapshot, LogDamage]).Any(words => errors.Contains(words, StringComparison.Ordinal));
 
     /// <summary>Whether the damage is in the Raft log. The database may then be intact, and a restore uses only the database.</summary>
     public static bool ReportsLogDamage(string errors) => errors.Contains(LogDamage, StringComparison.Ordinal);

@@ -15,6 +15,7 @@ internal enum OperationKind
     Migration,
     Installation,
     ObjectRestore,
+    ControllerHold,
 }
 
 /// <summary>

@@ -42,7 +42,16 @@ internal sealed class StoppedControlPlane
 
     public static StoppedControlPlane ForObjectRestore { get; } = new(Running + ".stopped-for-objects", ControllerManager);
 
+    /// <summary>The hold after the restore of a salvaged backup. No command starts these components.</summary>
+    public static StoppedControlPlane Held { get; } = new(Running + ".held", ControllerManager, Scheduler)
+    {
+        Sources = $"{RestoreFolder} {ForObjectRestore.Folder} {Running}",
+    };
+
     public string Folder { get; }
+
+    // The folders from which a stop takes the manifests. The last one that has a manifest counts.
+    private string Sources { get; init; } = Running;
 
     /// <summary>The result is true if a component's only manifest is waiting in <see cref="Folder"/>.</summary>
     public HostQuery<bool> IsStoppedQuery => field ??= new(
@@ -98,9 +107,12 @@ internal sealed class StoppedControlPlane
             processes() { on_host_network {{Names}}; }
             mkdir -p -- "$stopped"
             for name in {{Names}}; do
-                [ -e "$running/$name.yaml" ] || continue
-                aside "$stopped/$name.yaml" "$outside/$name.yaml.$stamp"
-                aside "$running/$name.yaml" "$stopped/$name.yaml"
+                sources='{{Sources}}'
+                for from in $sources; do
+                    [ -e "$from/$name.yaml" ] || continue
+                    aside "$stopped/$name.yaml" "$outside/$name.yaml.$stamp"
+                    aside "$from/$name.yaml" "$stopped/$name.yaml"
+                done
             done
             tries=0
             while :; do

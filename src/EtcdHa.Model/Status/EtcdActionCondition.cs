@@ -72,4 +72,10 @@ public enum EtcdActionCondition
 
     /// <summary>No API server is meant to use this etcd.</summary>
     ClusterIsUnused = 1 << 21,
+
+    /// <summary>The best intact copy of the data is so old that a salvage of damaged data is worth its risks.</summary>
+    IntactCopyIsTooOld = 1 << 22,
+
+    /// <summary>The operator has reviewed the objects of a salvaged backup, and accepts what the controllers will delete.</summary>
+    ObjectsAreReviewed = 1 << 23,
 }

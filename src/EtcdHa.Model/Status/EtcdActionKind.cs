@@ -24,7 +24,7 @@ public enum EtcdActionKind
     /// <summary>Takes a backup.</summary>
     Backup,
 
-    /// <summary>Downloads or decrypts a copy of the data, so that a restore can use it.</summary>
+    /// <summary>Downloads, decrypts or salvages a copy of the data, so that a restore can use it.</summary>
     FetchCopy,
 
     /// <summary>Accepts the data that the cluster serves after a loss or a rollback.</summary>

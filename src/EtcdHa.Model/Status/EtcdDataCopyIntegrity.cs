@@ -9,6 +9,9 @@ public enum EtcdDataCopyIntegrity
     /// <summary>The copy fails its verification, or etcd cannot open it.</summary>
     Damaged,
 
+    /// <summary>The copy was salvaged from a damaged database, so objects may be missing or outdated.</summary>
+    Salvaged,
+
     /// <summary>The revision could be read. A restore verifies the rest.</summary>
     Readable,
 

@@ -48,6 +48,12 @@ public enum EtcdFindingId
     /// <summary>Restore-EtcdObject was interrupted or is still running. It may have stopped kube-controller-manager.</summary>
     ObjectRestoreUnfinished,
 
+    /// <summary>The restore of a salvaged backup has stopped the controller managers and the schedulers. No command starts them.</summary>
+    ControllersHeld,
+
+    /// <summary>The API server cannot list a resource type after the restore of a salvaged backup.</summary>
+    ObjectsUnreadable,
+
     /// <summary>An upgrade or downgrade was paused or interrupted, or is still running.</summary>
     UpgradeUnfinished,
 

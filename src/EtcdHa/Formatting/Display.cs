@@ -66,7 +66,8 @@ public static class Display
             or >= EtcdLogLevel.Error or >= EtcdObjectState.Conflict => "Error",
         EtcdCheckSeverity.Warning or EtcdRunOutcome.Partial or EtcdRunOutcome.Stopped or EtcdRunState.Stopped
             or EtcdRunState.Interrupted or EtcdQuorumVerdict.Wait or EtcdServingState.Unknown or EtcdSshHostKeyStatus.Unknown
-            or EtcdSshHostKeyStatus.Invalid or EtcdSnapshotIntegrity.NoChecksum or EtcdSnapshotHashCheck.Compacted
+            or EtcdSshHostKeyStatus.Invalid or EtcdSnapshotIntegrity.NoChecksum or EtcdSnapshotIntegrity.Salvaged
+            or EtcdSnapshotHashCheck.Compacted
             or EtcdSnapshotHashCheck.Unknown or > EtcdCertificateState.Ok or EtcdMemberState.Unknown or > EtcdMemberState.Healthy
             or EtcdDataState.Unknown or > EtcdBackupScheduleState.Ok or > EtcdClusterState.Ok or EtcdLogLevel.Warning => "Warning",
         _ => "",
@@ -220,6 +221,9 @@ public static class Display
 
     /// <summary>Formats a snapshot's path and findings as one cell.</summary>
     public static string PathAndFindings(EtcdSnapshot snapshot) => TwoLines(snapshot.Path, Joined(snapshot.Findings));
+
+    /// <summary>Returns a key, with the reason for its finding on a second line.</summary>
+    public static string KeyAndReason(EtcdSalvageFinding finding) => TwoLines(finding.Key, finding.Reason);
 
     /// <summary>Formats a file's path and findings as one cell.</summary>
     public static string FileAndFindings(EtcdFileCheck file) => TwoLines(file.Path, Joined(file.Findings));

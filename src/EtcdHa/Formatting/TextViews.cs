@@ -1,6 +1,7 @@
 using System.Management.Automation.Host;
 using EtcdHa.Async;
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Status;
 
 namespace EtcdHa.Formatting;
@@ -18,6 +19,10 @@ public static class TextViews
     /// <summary>Returns the lines that display one step, as in the status.</summary>
     public static IReadOnlyList<ViewLine> Action(EtcdAction action, PSHost host, PathInfo location)
         => Render(StepText.Of(action).AsItem(), host, location);
+
+    /// <summary>Formats the result of Repair-EtcdDatabase.</summary>
+    public static IReadOnlyList<ViewLine> DatabaseRepair(EtcdDatabaseRepair repair, PSHost host, PathInfo location)
+        => Render(SalvageText.Of(repair), host, location);
 
     /// <summary>Formats a result of Test-EtcdHost.</summary>
     public static IReadOnlyList<ViewLine> HostCheck(EtcdHostCheck check, PSHost host, PathInfo location)

@@ -354,6 +354,17 @@
     <Column As="Bytes" Align="Right">Length</Column>
     <Column Row="PathAndFindings" LocalPath="true">Path</Column>
   </Table>
+  <Text Type="EtcdDatabaseRepair" Color="LineColor">
+    $_ -is [EtcdHa.EtcdDatabaseRepair] ? [EtcdHa.Formatting.TextViews]::DatabaseRepair($_, $Host, $PWD) : "$_"
+  </Text>
+  <Table Type="EtcdSalvageFinding" Wrap="true">
+    <Column>State</Column>
+    <Column Row="KeyAndReason">Key</Column>
+  </Table>
+  <Table Type="EtcdSalvagedType">
+    <Column Align="Right">Keys</Column>
+    <Column>ResourceType</Column>
+  </Table>
   <Table Type="EtcdSnapshotUsage" Group="GroupedBy" Wrap="true">
     <Column As="Bytes" Align="Right">TotalSize</Column>
     <Column Align="Right">Keys</Column>

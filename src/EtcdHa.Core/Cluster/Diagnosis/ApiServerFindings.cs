@@ -327,6 +327,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     {
         { NeedsRollback: true } => step.Blocked("you must first decide which data the cluster keeps"),
         _ when UnfinishedRule.IsRestoring(facts) => step.Blocked("the unfinished restore must be resumed or abandoned first"),
+        _ when host.Objects is { Unreadable: [_, ..] } => step.Blocked("the unreadable values must be deleted first"),
         _ when facts.View.Alarms.Any() => step.Blocked("etcd's alarm must be resolved first"),
         _ => step,
     };

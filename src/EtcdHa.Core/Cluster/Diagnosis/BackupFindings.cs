@@ -27,7 +27,7 @@ internal static class BackupFindings
     public static IEnumerable<EtcdBackup> Own(ClusterFacts facts)
     {
         string? id = facts.Quorum.ClusterId ?? (EtcdIds.AreKnown(facts.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(facts.Topology)) : null);
-        return (facts.Backups ?? []).Where(b => b.ClusterId is not null && b.ClusterId == id)
+        return (facts.Backups ?? []).Where(b => b.ClusterId is not null && b.ClusterId == id && !b.Snapshot.IsSalvaged)
             .Where(b => facts.Identity.Owns(ClusterIdentity.Of(b)) != Ownership.Foreign);
     }
 
@@ -45,7 +45,9 @@ internal static class BackupFindings
         long revision = DataPosition.Of(snapshot).Revision;
         string size = snapshot.Keys is { } keys ? new ServedData(revision, keys).ToString()
             : string.Create(CultureInfo.InvariantCulture, $"{EtcdHealthText.Size(snapshot.Length)} at revision {revision}");
-        return backup is null
+
+        // The time of a salvage is not the age of its data.
+        return backup is null || snapshot.IsSalvaged
             ? size
             : string.Create(CultureInfo.InvariantCulture, $"{size}, from {backup.Time.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
     }

@@ -5,6 +5,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -50,13 +51,15 @@ internal static class CauseFindings
     private static IEnumerable<Finding> OfDamage(ClusterFacts facts, InspectedHost host)
     {
         string errors = facts.Causes.Of(host.Member)?.LastErrors ?? "";
-        if (!EtcdLog.ReportsDamage(errors) || IsExplained(facts, host.Member) || host.Etcd.ReadFailure is not null)
+        string? damage = host.VerifiedOwn(facts.Topology)?.Damage;
+        if ((damage is null && !EtcdLog.ReportsDamage(errors)) || IsExplained(facts, host.Member) || host.Etcd.ReadFailure is not null)
         {
             yield break;
         }
 
         string evidence = (EtcdLog.ReportsLogDamage(errors), host.Position) switch
         {
+            _ when damage is not null => $"the database is damaged: {damage}" + (errors.Length > 0 ? $" (etcd's log: {errors})" : ""),
             (true, { } position) => string.Create(
                 CultureInfo.InvariantCulture,
                 $"the write-ahead log is damaged, but the database is readable at revision {position.Revision}"),

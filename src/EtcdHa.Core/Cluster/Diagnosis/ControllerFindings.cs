@@ -11,6 +11,10 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Finds the controller managers that an interrupted command has left stopped.</summary>
 internal static class ControllerFindings
 {
+    public static Proposal ListHosts => Proposals.Manual(
+        "List all control plane hosts under controlPlane in the topology file, and check that SSH works there. "
+            + "Then run Get-EtcdCluster again.");
+
     public static IEnumerable<Finding> Of(ClusterFacts facts) =>
         new[] { OfObjectRestore(facts) ?? OfUncheckedHosts(facts), OfExternalRestore(facts) }.OfType<Finding>();
 
@@ -67,8 +71,7 @@ internal static class ControllerFindings
         return new Finding(
             ObjectRestoreUnfinished, Warning, null,
             $"a restore of objects is unfinished ({record}), and may have stopped {StoppedControlPlane.ControllerManager}",
-            Proposals.Manual("List all control plane hosts under controlPlane in the topology file, and check that SSH works there. "
-                + "Then run Get-EtcdCluster again."));
+            ListHosts);
     }
 
     // UnfinishedRestore covers the nodes of stacked members.

@@ -37,6 +37,12 @@ internal static class MemberStatuses
             return status with { State = EtcdMemberState.DataLost, Reason = "the member has lost its data, and has started again empty" };
         }
 
+        // etcd has many ways to panic, and the log of a stopped member is gone.
+        if (status.State is EtcdMemberState.Down or EtcdMemberState.Stopped && host?.VerifiedOwn(facts.Topology)?.Damage is { } damage)
+        {
+            return status with { State = EtcdMemberState.DataLost, Reason = $"the database is damaged: {damage}" };
+        }
+
         if (status.State == EtcdMemberState.Down && facts.Topology.ManagedBy == EtcdManager.Systemd && host is { IsInstalled: false })
         {
             string unitState = host.StoppedUnit is { } unit ? $", and its systemd unit {unit.Name} is {unit.State}" : "";

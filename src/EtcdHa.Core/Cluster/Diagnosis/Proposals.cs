@@ -411,7 +411,7 @@ internal sealed class Proposals(ClusterFacts facts)
     public RestoreRequest SourceOf(SavedSnapshot saved) => new([])
     {
         SnapshotPath = saved.Content.Path,
-        SkipsHashCheck = saved.Content.Integrity != EtcdSnapshotIntegrity.Verified,
+        SkipsHashCheck = saved.Content.Integrity == EtcdSnapshotIntegrity.NoChecksum,
         SourceCluster = facts.OwnerOf(saved) == Ownership.Ours ? null : saved.Identity.Name,
     };
 

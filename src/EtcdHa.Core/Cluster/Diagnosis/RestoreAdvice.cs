@@ -28,7 +28,8 @@ internal static class RestoreAdvice
             steps.Insert(facts.Topology.ManagedBy == EtcdManager.EtcdHa ? 0 : steps.Count, OnNewHosts(facts));
         }
 
-        bool isLastResort = RestoreRule.HasIntactMajority(facts) && !facts.AwaitsUnlistedVoters;
+        bool isLastResort = RestoreRule.HasIntactMajority(facts) && !facts.AwaitsUnlistedVoters
+            && facts.OwnHosts.Count(host => host.VerifiedOwn(facts.Topology)?.Damage is null) >= facts.Majority;
         return steps.Select(facts.Commands.IfHostsAreGone).Prepend(PutManifestsBack(facts)).Where(step => step.Helps)
             .Select(step => isLastResort && step.Kind == EtcdActionKind.Restore ? step.If(ProblemPersists, CannotRegainQuorum) : step);
     }
@@ -37,7 +38,9 @@ internal static class RestoreAdvice
     public static EtcdDataCopy Describe(ClusterFacts facts, DataCopy copy)
     {
         string? problem = copy.Problem ?? (IsInUse(facts, copy) ? "the cluster serves this data" : null);
+        problem ??= SalvageAdvice.Covers(copy) ? SalvageAdvice.WhyNotNeeded(facts, copy) : null;
         EtcdAction? action = problem is null ? Planner.Plan(facts, [Use(facts, copy, facts.HasQuorum ? true : null)])[^1] : null;
+        string?[] reasons = [copy.Damaged?.Damage, problem ?? action!.Blocker];
         return new()
         {
             Kind = copy.Kind,
@@ -57,7 +60,7 @@ internal static class RestoreAdvice
                 _ => EtcdDataCopyRelation.Unknown,
             },
             Action = action is { Timing: not EtcdActionTiming.Blocked } ? action : null,
-            Reason = TerminalText.Line(problem ?? action!.Blocker, TerminalText.MaxSentence),
+            Reason = TerminalText.Line(string.Join("; ", reasons.Except([null, ""])), TerminalText.MaxSentence),
         };
     }
 
@@ -65,6 +68,11 @@ internal static class RestoreAdvice
     /// <param name="replacesRunning">See <see cref="Proposals.Restore"/>.</param>
     public static Proposal Use(ClusterFacts facts, DataCopy copy, bool? replacesRunning = null)
     {
+        if (copy.Damaged is not null)
+        {
+            return SalvageAdvice.Salvage(facts, copy);
+        }
+
         if (Fetch(facts, copy) is { } fetch)
         {
             return fetch;
@@ -75,6 +83,13 @@ internal static class RestoreAdvice
             ? $"Restore the snapshot {Path.GetFileName(copy.Path)} ({BackupFindings.Describe(content, backup)}"
                 + $"{(backup is { HasLeader: false } ? ", taken without a leader" : "")})."
             : $"Restore the cluster from {copy}.";
+        if (copy.Integrity == EtcdDataCopyIntegrity.Salvaged)
+        {
+            description += facts.Topology.ManagedBy == EtcdManager.Systemd
+                ? " First stop all controller managers and schedulers. Keep them stopped as about_EtcdHa_DamagedDatabase describes."
+                : " The controller managers and the schedulers then stay stopped until you start them.";
+        }
+
         return Question(facts, copy, facts.Commands.Restore(description, OnRemainingHosts(facts, source), replacesRunning));
     }
 
@@ -158,7 +173,7 @@ internal static class RestoreAdvice
 
     private static IEnumerable<Proposal> Restores(ClusterFacts facts)
     {
-        DataCopy[] useful = [.. facts.Copies.Where(copy => copy.Problem is null && IsUseful(facts, copy))];
+        DataCopy[] useful = [.. facts.Copies.Where(copy => copy.Problem is null && !SalvageAdvice.Covers(copy) && IsUseful(facts, copy))];
         DataCopy[] ready = [.. useful.Where(copy => Fetch(facts, copy) is null)];
         DataCopy[] toFetch =
         [
@@ -168,6 +183,13 @@ internal static class RestoreAdvice
         foreach (DataCopy copy in toFetch)
         {
             yield return Use(facts, copy);
+        }
+
+        // A salvage discards nothing. With an intact copy, it is still the last resort.
+        ILookup<bool, Proposal> salvages = SalvageAdvice.Of(facts).ToLookup(step => step.Condition.HasFlag(IntactCopyIsTooOld));
+        foreach (Proposal salvage in salvages[false])
+        {
+            yield return salvage;
         }
 
         if (useful.All(copy => copy.Integrity == EtcdDataCopyIntegrity.Damaged || copy.Relation == Relation.AfterBreak))
@@ -187,6 +209,11 @@ internal static class RestoreAdvice
             yield return toFetch.Length > 0 ? restore.If(ProblemPersists, NewerIsUnusable) : restore;
         }
 
+        foreach (Proposal salvage in salvages[true])
+        {
+            yield return salvage;
+        }
+
         bool MayBeNewest(DataCopy copy) => facts.MayBeOfRecovery(copy) || (copy is { Relation: Relation.Unknown, IsReadable: true }
             && ready.All(other => other.Relation < Relation.RolledBack || !other.IsReadable || other.Revision < copy.Revision));
     }
@@ -194,7 +221,7 @@ internal static class RestoreAdvice
     private static bool IsInUse(ClusterFacts facts, DataCopy copy)
         => copy is { Kind: EtcdDataCopyKind.Member, Known: not { HasUidKey: true } } && facts.HasQuorum && facts.IsHealthy(copy.Host!);
 
-    private static bool IsUseful(ClusterFacts facts, DataCopy copy)
+    public static bool IsUseful(ClusterFacts facts, DataCopy copy)
     {
         TimelineBreak? loss = facts.Break;
         bool hasStartedAlone = facts.ListVerdict.Is(MemberListDoubt.StartedAlone);
@@ -307,6 +334,11 @@ internal static class RestoreAdvice
 
     private static string LossOf(ClusterFacts facts, DataCopy copy)
     {
+        if (copy.Integrity == EtcdDataCopyIntegrity.Salvaged)
+        {
+            return "the objects and the last writes that could not be salvaged";
+        }
+
         if (copy.Revision is not { } revision)
         {
             return "possibly all data, because the member's database cannot be read";

@@ -13,6 +13,7 @@ internal static class Runbooks
         LocalStateStale or MemberListGuessed or SettingsUnknown => "TakeOverCluster",
         QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
         ObjectRestoreUnfinished => "DeletedObjects",
+        ControllersHeld or ObjectsUnreadable => "DamagedDatabase",
         ClusterDataLost => "DataLoss",
         UpgradeUnfinished => "UpgradeRollback",
         MigrationUnfinished => "MigrateToExternalEtcd",

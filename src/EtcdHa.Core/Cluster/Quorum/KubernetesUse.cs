@@ -30,6 +30,20 @@ internal sealed record KubernetesUse(
 
     public IEnumerable<string> Addresses => Leases.Union(Pods).Union(Endpoints);
 
+    /// <summary>Returns the control plane hosts that an object in a snapshot names.</summary>
+    public static string[] HostsIn(StoredObject item) => item.Key switch
+    {
+        { ResourceType: "endpoints", FullName: "default/kubernetes" } => AddressesIn([item.Entry], OfEndpoints),
+        { ResourceType: "pods", Namespace: "kube-system" } when item.Key.Name.StartsWith("kube-controller-manager-", StringComparison.Ordinal)
+            => AddressesIn([item.Entry], OfPod),
+        _ => [],
+    };
+
+    private static IEnumerable<ObjectField> OfPod(ObjectField pod) => [pod["status", 3]["hostIP", 5]];
+
+    private static IEnumerable<ObjectField> OfEndpoints(ObjectField endpoints)
+        => endpoints.All("subsets", 2).SelectMany(set => set.All("addresses", 1)).Select(one => one["ip", 1]);
+
     private static async Task<KubernetesUse> ReadAsync(EtcdConnection etcd, CancellationToken cancellationToken)
     {
         KubernetesUse usual = await ReadAsync(etcd, DefaultPrefix, cancellationToken);
@@ -60,8 +74,8 @@ internal sealed record KubernetesUse(
         return new(
             HasData: answers.Any(answer => answer.Kvs.Count > 0),
             Valid(answers[0].Kvs.Select(entry => entry.Key.ToStringUtf8().Split('/')[^1])),
-            AddressesIn(answers[1], pod => [pod["status", 3]["hostIP", 5]]),
-            AddressesIn(answers[2], all => all.All("subsets", 2).SelectMany(set => set.All("addresses", 1)).Select(one => one["ip", 1])))
+            AddressesIn(answers[1].Kvs, OfPod),
+            AddressesIn(answers[2].Kvs, OfEndpoints))
         {
             Revision = answers.Max(answer => answer.Header.Revision),
         };
@@ -75,11 +89,11 @@ internal sealed record KubernetesUse(
     };
 
     // An encrypted or damaged value names no host.
-    private static string[] AddressesIn(RangeResponse answer, Func<ObjectField, IEnumerable<ObjectField>> select)
+    private static string[] AddressesIn(IEnumerable<Mvccpb.KeyValue> entries, Func<ObjectField, IEnumerable<ObjectField>> select)
     {
         try
         {
-            return Valid(answer.Kvs.SelectMany(entry => ObjectField.Parse(entry.Value) is { } found ? select(found.Root) : [])
+            return Valid(entries.SelectMany(entry => ObjectField.Parse(entry.Value) is { } found ? select(found.Root) : [])
                 .Select(address => address.Text));
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or JsonException)

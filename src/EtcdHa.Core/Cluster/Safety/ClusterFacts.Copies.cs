@@ -37,7 +37,8 @@ internal sealed partial record ClusterFacts
     /// from before EtcdHa's first change.
     /// </summary>
     public DataCopy? CopyAhead => !IsUnmarked || ListVerdict.Is(MemberListDoubt.Disputed) ? null : Copies
-        .Where(copy => copy.Revision > UidKeys.Values.Max(key => key.Revision) && copy is { IsReadable: true, Snapshot.Backup: null })
+        .Where(copy => copy.Revision > UidKeys.Values.Max(key => key.Revision))
+        .Where(copy => copy is { IsReadable: true, Snapshot.Backup: null } or { Damaged: not null, Kind: EtcdDataCopyKind.Directory })
         .Where(copy => SharesMember(copy) && !OtherDatabase.IsLeftOnPurpose(copy.Path))
         .Where(copy => copy.Owner == Ownership.Ours
             || (copy.Owner == Ownership.Unknown && !InitialClusterToken.IsRandom(Topology.InitialClusterToken)))
@@ -106,7 +107,12 @@ internal sealed partial record ClusterFacts
     }
 
     /// <summary>A shared name or address only selects the copies to ask the operator about. It does not identify them.</summary>
-    public bool SharesMember(DataCopy copy) => copy.Snapshot?.Content.Members.Any(IsInTopology) == true;
+    public bool SharesMember(DataCopy copy)
+    {
+        IReadOnlyList<EtcdSnapshotMember>? members = copy.Damaged?.Members ?? copy.Snapshot?.Content.Members;
+        bool mayHaveLostMembers = copy.Damaged is not null || copy.Integrity == EtcdDataCopyIntegrity.Salvaged;
+        return members is not null && (members.Any(IsInTopology) || (members.Count == 0 && mayHaveLostMembers));
+    }
 
     private IEnumerable<DataCopy> FindCopies() =>
     [
@@ -115,11 +121,12 @@ internal sealed partial record ClusterFacts
         .. Snapshots.Concat((Backups ?? []).Select(backup => new SavedSnapshot(backup.Snapshot, backup)))
             .DistinctBy(saved => saved.Content.Path).Select(saved => CopyOf(saved, KindOf(saved.Content.Path), host: null)),
         .. Hosts.SelectMany(host => host.Backups, (host, backup) => CopyOf(backup, host.Member)),
-        .. Hosts.SelectMany(host => host.OtherDatabases, (host, database) => CopyOf(database, host.Member)),
+        .. Hosts.SelectMany(host => host.OtherDatabases, (host, database) => CopyOf(database, host)),
         .. UnusableFiles.Select(file => new DataCopy(KindOf(file.Path), null, file.Path)
         {
             Integrity = file.IsDamaged ? EtcdDataCopyIntegrity.Damaged : EtcdDataCopyIntegrity.Unknown,
-            Problem = file.Reason,
+            Problem = file.IsDamaged ? null : file.Reason,
+            Damaged = file.IsDamaged ? new(file.Reason) : null,
         }),
     ];
 
@@ -154,7 +161,9 @@ internal sealed partial record ClusterFacts
         KnownRevision? known = RevisionOf(host) ?? ServedRevisionOf(member);
         bool isDamaged = host.IsDamaged && !EtcdLog.ReportsLogDamage(host.Log);
         bool isOwn = HasOwnData(host) && !IsForeign(member);
-        return copy with
+        VerifiedDatabase? verified = host.VerifiedOwn(Topology)
+            ?? (EtcdLog.ReportsDatabaseDamage(host.Log) ? new("etcd cannot open it") : null);
+        return WithDamage(verified, copy with
         {
             Known = isOwn || known is null ? known : known with { Timeline = null },
             Index = host.Position?.Index,
@@ -172,8 +181,17 @@ internal sealed partial record ClusterFacts
                 _ when !isOwn => "the data is not known to be this cluster's",
                 _ => HasStartedEmpty(host) && known?.Revision <= KnownRevision.Empty ? "the member has started again empty" : null,
             },
-        };
+        });
     }
+
+    // The revision at the end of a damaged tree may be that of a stale page.
+    private static DataCopy WithDamage(VerifiedDatabase? verified, DataCopy copy) => verified?.Damage is null ? copy : copy with
+    {
+        Damaged = verified,
+        Integrity = EtcdDataCopyIntegrity.Damaged,
+        Known = verified.Revision is { } revision ? new(revision, copy.Path, copy.Known?.Timeline) : copy.Known,
+        Problem = verified.Revision <= KnownRevision.Empty ? "it has no key that could be salvaged" : copy.Problem,
+    };
 
     private DataCopy BelowMountPoint(InspectedHost host) => new(EtcdDataCopyKind.Directory, host.Member, Topology.DataDirectory)
     {
@@ -207,11 +225,12 @@ internal sealed partial record ClusterFacts
             Known = owner == Ownership.Ours ? RevisionOf(saved) : saved.Revision with { Timeline = null },
             Index = content.ConsistentIndex,
             Keys = content.Keys,
-            Time = saved.Backup?.Time,
+            Time = content.IsSalvaged ? null : saved.Backup?.Time,
             Owner = owner,
             Integrity = content.Integrity switch
             {
                 EtcdSnapshotIntegrity.Invalid => EtcdDataCopyIntegrity.Damaged,
+                _ when content.IsSalvaged => EtcdDataCopyIntegrity.Salvaged,
                 EtcdSnapshotIntegrity.Verified when host is null => EtcdDataCopyIntegrity.Verified,
                 _ => EtcdDataCopyIntegrity.Readable,
             },
@@ -237,18 +256,21 @@ internal sealed partial record ClusterFacts
         };
     }
 
-    private DataCopy CopyOf(OtherDatabase database, EtcdMember host)
+    private DataCopy CopyOf(OtherDatabase database, InspectedHost host)
     {
+        VerifiedDatabase? verified = host.Verified.GetValueOrDefault(database.Path);
         if (database.Content is not { } content)
         {
             string problem = database.WasRead ? "it cannot be read" : "it was not read. To verify it, use Copy-EtcdBackup -Source";
-            return new(EtcdDataCopyKind.Directory, host, database.Path) { Problem = problem };
+            DataCopy unread = new(EtcdDataCopyKind.Directory, host.Member, database.Path);
+            return verified?.Damage is null ? unread with { Problem = problem } : WithDamage(verified, unread);
         }
 
         // With the default token, an earlier cluster on the same host had the same ID, so that ID alone places nothing.
-        DataCopy copy = CopyOf(new SavedSnapshot(content), EtcdDataCopyKind.Directory, host);
+        DataCopy copy = CopyOf(new SavedSnapshot(content), EtcdDataCopyKind.Directory, host.Member);
         Timeline? timeline = database.ClusterId is { } id ? History.Tree.OnlyOneWith(id) : null;
         bool isPlaced = timeline is not null && (copy.Owner == Ownership.Ours || IsRestoredSince(timeline.ClusterId));
-        return copy with { Known = copy.Known! with { Timeline = isPlaced ? timeline : copy.Known.Timeline, HasUidKey = null } };
+        KnownRevision known = copy.Known! with { Timeline = isPlaced ? timeline : copy.Known.Timeline, HasUidKey = null };
+        return WithDamage(verified, copy with { Known = known });
     }
 }

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 
@@ -34,10 +35,35 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     /// <summary>Null if the API server was not queried, because the host has none, or because its members are not healthy.</summary>
     public ApiServerAnswers? Answers { get; init; }
 
+    /// <summary>Read only while the host's controllers are held; null if that has failed.</summary>
+    public ListedObjects? Objects { get; init; }
+
     /// <summary>Whether only etcd's data names this host.</summary>
     public bool IsClaimed => !IsListed && Member is null;
 
     public bool IsAmong(IEnumerable<string>? addresses) => addresses?.Intersect(Addresses).Any() == true;
+}
+
+/// <summary>What an API server shows of the objects from a salvaged backup.</summary>
+internal sealed record ListedObjects
+{
+    /// <summary>The number of volumes whose reclaim policy is not Retain; null if they could not be listed.</summary>
+    public int? VolumesAtRisk { get; init; }
+
+    /// <summary>Null if kubectl got no list of the types.</summary>
+    public IReadOnlyList<string>? UnlistableTypes { get; init; }
+
+    /// <summary>The first few objects that the API server cannot decode or decrypt.</summary>
+    public IReadOnlyList<ObjectKey> Unreadable { get; init; } = [];
+
+    /// <summary>Null if every type can be listed.</summary>
+    public string? Problem => UnlistableTypes switch
+    {
+        null => "kubectl got no list of the resource types",
+        [] => null,
+        _ => $"the API server cannot list {string.Join(", ", UnlistableTypes)}"
+            + (Unreadable.Count > 0 ? $", because it cannot read {string.Join(", ", Unreadable.Select(key => key.Text))}" : ""),
+    };
 }
 
 /// <summary>The answers of one API server. After a bad answer, also the state of each link between the API server and etcd.</summary>

@@ -34,6 +34,9 @@ internal sealed record DataCopy(EtcdDataCopyKind Kind, EtcdMember? Host, string 
     /// <summary>Why no restore can use the copy; null if one can.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>Null unless the database is verified to be damaged. Only a salvage can then use the copy.</summary>
+    public VerifiedDatabase? Damaged { get; init; }
+
     /// <summary>Such as "40 keys at revision 50".</summary>
     public string Content => (Revision, Keys) switch
     {
@@ -49,6 +52,16 @@ internal sealed record DataCopy(EtcdDataCopyKind Kind, EtcdMember? Host, string 
         EtcdDataCopyKind.ScheduledBackup => $"the scheduled backup on {Host} ({Content})",
         _ => $"the snapshot {System.IO.Path.GetFileName(Path)} ({Content})",
     }, TerminalText.MaxSentence);
+}
+
+/// <param name="Damage">Null if the database is valid.</param>
+internal sealed record VerifiedDatabase(string? Damage)
+{
+    /// <summary>The highest revision on any page; null if the pages were not scanned.</summary>
+    public long? Revision { get; init; }
+
+    /// <summary>Empty if unknown.</summary>
+    public IReadOnlyList<EtcdSnapshotMember> Members { get; init; } = [];
 }
 
 /// <summary>A file on the workstation that no restore can use as it is, or that was not read.</summary>

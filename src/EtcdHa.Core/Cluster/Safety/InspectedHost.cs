@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
@@ -32,6 +33,9 @@ internal sealed partial record InspectedHost(
     public IReadOnlyList<ScheduledBackup> Backups { get; init; } = [];
 
     public IReadOnlyList<OtherDatabase> OtherDatabases { get; init; } = [];
+
+    /// <summary>The databases that the status has verified, by their paths.</summary>
+    public IReadOnlyDictionary<string, VerifiedDatabase> Verified { get; init; } = ImmutableDictionary<string, VerifiedDatabase>.Empty;
 
     public IReadOnlyList<LostHost> LostHosts { get; init; } = [];
 
@@ -177,6 +181,9 @@ internal sealed partial record InspectedHost(
     /// <summary>Checks whether a restore has put the host's data in place.</summary>
     /// <param name="restore">The restore's record on any host; null if there is none.</param>
     public bool IsRestoredBy(RestoreRecord? restore) => ClusterId is not null && ClusterId == restore?.ClusterId;
+
+    /// <summary>Returns null if the member's own database was not verified.</summary>
+    public VerifiedDatabase? VerifiedOwn(EtcdTopology topology) => Verified.GetValueOrDefault(HostDatabase.PathOf(topology));
 
     public OperationRecord? Recorded(OperationKind kind) => Operations.FirstOrDefault(record => record.Kind == kind);
 

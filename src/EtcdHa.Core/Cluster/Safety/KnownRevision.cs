@@ -25,7 +25,8 @@ internal sealed record KnownRevision(long Revision, string Source, Timeline? Tim
         Timeline? timeline = backup?.ClusterId is { } id ? Timeline.Parse(backup.Timeline, id) : null;
         return new(DataPosition.Of(snapshot).Revision, $"the backup {Path.GetFileName(snapshot.Path)}", timeline)
         {
-            HasUidKey = snapshot.ClusterUid is not null,
+            // A salvage can lose any key.
+            HasUidKey = snapshot is { IsSalvaged: true, ClusterUid: null } ? null : snapshot.ClusterUid is not null,
         };
     }
 

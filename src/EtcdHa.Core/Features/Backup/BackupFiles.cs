@@ -64,6 +64,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
         string cluster = string.Concat(backup.Cluster.Select(c => char.IsLetterOrDigit(c) || c is '.' or '_' ? c : '-')).TrimStart('.');
         string name = PortableName.Of(string.Create(
             CultureInfo.InvariantCulture, $"{cluster}-{backup.Time.UtcDateTime:yyyy-MM-dd'T'HHmmss'Z'}-r{backup.Revision}"));
+        name += backup.Snapshot.IsSalvaged ? "-salvaged" : "";
         var files = new BackupFiles(Path.Combine(folder, name + SnapshotExtension));
         for (int i = 2; files.Exist; i++)
         {
@@ -118,7 +119,11 @@ internal sealed partial class BackupFiles(string snapshotPath)
     {
         var files = new StagingFiles(folder);
         WriteRecord(folder, backup);
-        files.WriteText(TopologyIn(folder), TopologyFile.Write(backup.Topology!));
+        if (backup.Topology is { } topology)
+        {
+            files.WriteText(TopologyIn(folder), TopologyFile.Write(topology));
+        }
+
         if (ca is not null)
         {
             files.WriteText(CaIn(folder), ca);

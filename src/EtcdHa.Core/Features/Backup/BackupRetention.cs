@@ -12,23 +12,24 @@ namespace EtcdHa.Core.Features.Backup;
 /// <param name="Weekly">The same for ISO weeks in UTC.</param>
 internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Weekly)
 {
-    /// <summary>Groups backups by cluster, and sorts each group so that the newest data comes first.</summary>
+    /// <summary>Groups backups by cluster, and sorts each group so that the newest data comes first, and salvaged data last.</summary>
     public static IEnumerable<EtcdBackup[]> ByCluster(IEnumerable<EtcdBackup> backups) =>
         from backup in backups
         group backup by ClusterIdentity.Of(backup).Name into cluster
         orderby cluster.Max(b => b.Time) descending
-        select ClusterHistory.BestFirst(cluster, KnownRevision.Of, b => b.Time).ToArray();
+        select ClusterHistory.BestFirst(cluster, KnownRevision.Of, b => b.Time).OrderBy(b => b.Snapshot.IsSalvaged).ToArray();
 
     /// <summary>
     /// Returns the backups that the retention policy does not keep. The backups of each timeline are counted separately, and the intact one
     /// with the highest revision is always kept. All are kept if none is intact. Scripts/backup-retention.sh has the same rules.
+    /// A salvaged backup is neither counted nor deleted.
     /// </summary>
     /// <param name="isIntact">Checks whether a backup that was verified earlier is still intact.</param>
     public IReadOnlyList<EtcdBackup> SelectForDeletion(IReadOnlyList<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact)
     {
         Dictionary<string, bool> known = [];
         List<EtcdBackup> outdated = [];
-        foreach (EtcdBackup[] cluster in ByCluster(backups))
+        foreach (EtcdBackup[] cluster in ByCluster(backups.Where(backup => !backup.Snapshot.IsSalvaged)))
         {
             ILookup<string?, EtcdBackup> timelines = cluster.ToLookup(backup => KnownRevision.Of(backup).Timeline?.Name);
             string[] surplus = [.. SurplusBreaks(cluster, timelines)];

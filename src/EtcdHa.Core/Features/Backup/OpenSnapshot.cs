@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Host.Files;
 
 namespace EtcdHa.Core.Features.Backup;
 
@@ -74,6 +76,41 @@ internal sealed class OpenSnapshot : IDisposable
         var file = new FileStream(path, options);
         File.Delete(path);
         return file;
+    }
+
+    /// <summary>Downloads a file to one from <see cref="CreateTemporary"/>.</summary>
+    /// <exception cref="EtcdHaException"><c>SnapshotCorrupt</c>, <c>SnapshotUnwritable</c>, <c>RemoteCommandFailed</c>.</exception>
+    public static async Task<FileStream> DownloadAsync(RemoteFile source, string folder, CancellationToken cancellationToken)
+    {
+        FileStream? unfinished = null;
+        try
+        {
+            FileStream copy = CreateTemporary(folder);
+            unfinished = copy;
+            using var hash = SHA256.Create();
+            await using var hashing = new CryptoStream(copy, hash, CryptoStreamMode.Write, leaveOpen: true);
+            string expected = await source.DownloadAsync(hashing, _ => { }, cancellationToken);
+            await hashing.FlushFinalBlockAsync(cancellationToken);
+            if (!Convert.ToHexString(hash.Hash!).Equals(expected, StringComparison.OrdinalIgnoreCase))
+            {
+                throw new EtcdClusterException(
+                    EtcdError.SnapshotCorrupt, source.Session.HostName, $"the download and {source.Path} have different checksums");
+            }
+
+            unfinished = null;
+            return copy;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnwritable, folder, e.Message) { Subject = folder };
+        }
+        finally
+        {
+            if (unfinished is not null)
+            {
+                await unfinished.DisposeAsync();
+            }
+        }
     }
 
     /// <inheritdoc cref="SnapshotReader.Read" path="/summary"/>

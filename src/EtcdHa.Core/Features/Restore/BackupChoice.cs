@@ -36,6 +36,7 @@ internal sealed record BackupChoice(string ClusterName, Func<string, CommandLine
     /// <inheritdoc cref="BestIn(string)" path="/exception"/>
     public string BestIn(string folder, IReadOnlyList<EtcdBackup> all)
     {
+        all = [.. all.Where(backup => !backup.Snapshot.IsSalvaged)];
         EtcdBackup[] backups = OfCluster(folder, [.. all.Where(backup => backup.IsVerified)]);
         string cluster = ClusterIdentity.Of(backups[0]).Name;
 

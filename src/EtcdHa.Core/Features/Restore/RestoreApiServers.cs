@@ -35,6 +35,9 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     /// <summary>Whether the operator has moved the cluster, so that an API server with only old endpoints belongs to it too.</summary>
     public bool FollowsAddresses { get; init; }
 
+    /// <summary>The hosts whose API servers use no member, and which the restore therefore leaves alone.</summary>
+    public HashSet<string> OfOtherClusters { get; } = [];
+
     /// <summary>The other components on the hosts of these API servers.</summary>
     public ExternalControllers Controllers { get; } = new(context);
 
@@ -137,7 +140,10 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     {
         HostSession[] nodes = await Task.WhenAll(stacked.Select(member => context.Hosts.OpenAsync(member, cancellationToken)));
         HostQuery<bool>[] queries =
-            [StoppedControlPlane.ForObjectRestore.IsStoppedQuery, StoppedControlPlane.ForExternalRestore.IsStoppedQuery];
+        [
+            StoppedControlPlane.ForObjectRestore.IsStoppedQuery, StoppedControlPlane.ForExternalRestore.IsStoppedQuery,
+            StoppedControlPlane.Held.IsStoppedQuery,
+        ];
         foreach (HostSession host in _servers.Select(server => server.Host.ApiServer.Session).Concat(nodes))
         {
             try
@@ -256,6 +262,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
                     $"The API server on {host.Name} will not be restarted, because it uses no member of {Topology}: "
                         + $"{string.Join(", ", manifest.Servers)}.",
                     FollowUps.RedirectApiServers);
+                OfOtherClusters.Add(host.Name);
                 return;
             }
 

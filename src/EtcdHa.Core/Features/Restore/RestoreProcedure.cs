@@ -22,12 +22,19 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     private const string Stop = "stop etcd and move its manifest aside";
 
     private ControlPlaneHosts? _controlPlane;
+    private SalvagedObjects? _salvaged;
 
     private ClusterRestore Restore => field ??= new(Context, request, QuorumGuard);
 
     private RestoreApiServers ApiServers
     {
         get => field ?? throw new InvalidOperationException("The API servers have not been inspected.");
+        set;
+    }
+
+    private ControllerHold Hold
+    {
+        get => field ?? throw new InvalidOperationException("The control plane hosts have not been inspected.");
         set;
     }
 
@@ -109,6 +116,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = stops,
                 Apply = token => Restore.StopClusterAsync(state, token),
             }.When(state.IsLive && !stopsSurvivor),
+            Hold.Stop,
             new("swap-data", (request.RollsBack ? "Replace" : "Verify again that the old cluster has no quorum, and replace")
                 + " the old data with the restored data")
             {
@@ -134,7 +142,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     Topology = restored;
                 },
             },
-            ApiServers.Controllers.Stop,
+            ApiServers.Controllers.Stop.When(!Hold.Applies),
             .. Restore.Installer(state, () => restored).Phases,
             new("disarm-alarms", "Disarm the alarms that were saved in the snapshot")
             {
@@ -152,13 +160,18 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Apply = ApiServers.RestartAsync,
                 Verify = _ => ReportApiServers(),
             }.When(ApiServers.Changes.Count > 0 || ApiServers.HasFailed),
-            ApiServers.Controllers.Start,
+            ApiServers.Controllers.Start.When(!Hold.Applies),
+            Hold.Verify,
             new("clean-up", "Delete the working files of the restore")
             {
                 Pending = Change.On(state.Members, $"delete {folder}"),
                 Apply = async token =>
                 {
-                    if (!request.IsCopy)
+                    if (Hold.Applies)
+                    {
+                        Context.Events.Warning(Message.Join([.. Hold.Notes.Select(note => (Message)note), Hold.Advice]));
+                    }
+                    else if (!request.IsCopy)
                     {
                         Context.Events.Warning(state.IsStacked ? stacked.Advice : ApiServers.Advice);
                         await ApiServers.WarnAboutStoppedAsync(state.IsStacked ? state.Members : [], token);
@@ -171,7 +184,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         {
             Preflight = Restore.Preflight(state),
             OnAbort = ApiServers.Controllers.StartAsync,
-            Notes = [.. VersionNotes(state), .. EarlierUndoNotes(state), .. pending.Length == 0 ? [] : Notes(state)],
+            Notes = [.. VersionNotes(state), .. EarlierUndoNotes(state), .. pending.Length == 0 ? [] : Notes(state), .. Hold.Notes],
             DataLoss = pending.Length == 0 ? null : DataLoss(state),
             Downtime = state.IsLive ? "the cluster is unavailable from the stop of the members until they have started again." : null,
             Lock = state.Dropped.Count == 0 ? null
@@ -197,6 +210,13 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             FollowsAddresses = request is { Original: not null, IsCopy: false },
         };
         await ApiServers.InspectAsync(cancellationToken);
+        if (state.Source.IsSalvaged && !request.IsCopy)
+        {
+            _salvaged ??= SalvagedObjects.Read(state.Source.History(cancellationToken));
+        }
+
+        Hold = new(Context, request, state, _salvaged);
+        await Hold.InspectAsync(_controlPlane, ApiServers, cancellationToken);
         return state;
     }
 
@@ -231,7 +251,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         string newest = state.NewestKnownRevision > revision ? $", up to at least revision {state.NewestKnownRevision}" : "";
         if (state.Source.Survivor is not { } survivor || !state.Hosts.TryGetValue(survivor.Name, out InspectedHost? host))
         {
-            return $"all writes after revision {revision}{newest}.";
+            return $"{(state.Source.IsSalvaged ? "what could not be salvaged, and " : "")}all writes after revision {revision}{newest}.";
         }
 
         return $"all {RestoreAdvice.LossOf(host)}{(revision > 0 && newest.Length > 0 ? $" (after revision {revision}{newest})" : "")}.";

@@ -23,17 +23,24 @@ internal sealed record RestoreSource(string Id)
 
     public EtcdMember? Survivor { get; init; }
 
+    public bool IsSalvaged => Content is { IsSalvaged: true };
+
     /// <summary>Checks a snapshot file, and returns it as the source for a restore.</summary>
     /// <param name="file">The snapshot file. It is left open.</param>
-    /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>, <c>RestoreSourceSalvaged</c>.</exception>
     public static RestoreSource Of(OpenSnapshot file, RestoreRequest request, CancellationToken cancellationToken)
     {
         EtcdSnapshot found = file.Read(cancellationToken);
-        bool isIntact = found.Integrity == EtcdSnapshotIntegrity.Verified
+        bool isIntact = found.Integrity is EtcdSnapshotIntegrity.Verified or EtcdSnapshotIntegrity.Salvaged
             || (request.SkipsHashCheck && found.Integrity != EtcdSnapshotIntegrity.Invalid);
         if (!isIntact)
         {
             throw new EtcdClusterException(EtcdError.SnapshotRejected, found.Path, string.Join("; ", found.Findings)) { Subject = found };
+        }
+
+        if (found.IsSalvaged && request.IsSnapshotUnnamed)
+        {
+            throw new EtcdClusterException(EtcdError.RestoreSourceSalvaged, found.Path) { Subject = found };
         }
 
         return new(found.Sha256) { File = file.Content, Content = found, Backup = BackupFiles.Of(found) };
@@ -45,37 +52,21 @@ internal sealed record RestoreSource(string Id)
     /// <exception cref="EtcdHaException"><c>SurvivorDataCorrupt</c>, <c>SnapshotCorrupt</c>, <c>SnapshotUnwritable</c>.</exception>
     public async Task<RestoreSource> FetchAsync(RemoteFile database, string folder, CancellationToken cancellationToken)
     {
-        FileStream? copy = null;
+        FileStream copy = await OpenSnapshot.DownloadAsync(database, folder, cancellationToken);
         try
         {
-            copy = OpenSnapshot.CreateTemporary(folder);
-            string sha256 = await database.DownloadAsync(copy, _ => { }, cancellationToken);
             EtcdSnapshot found = SnapshotReader.Read(copy, folder, cancellationToken);
-            if (found.Sha256 != sha256)
-            {
-                throw new EtcdClusterException(
-                    EtcdError.SnapshotCorrupt, Id, "the downloaded database and the original file on the host have different checksums");
-            }
-
             if (found.Integrity == EtcdSnapshotIntegrity.Invalid)
             {
                 throw new EtcdClusterException(EtcdError.SurvivorDataCorrupt, Id, found.Findings[^1]) { Subject = Survivor };
             }
 
-            RestoreSource fetched = this with { File = copy, Content = found };
-            copy = null;
-            return fetched;
+            return this with { File = copy, Content = found };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch
         {
-            throw new EtcdStagingException(e, EtcdError.SnapshotUnwritable, folder, e.Message) { Subject = folder };
-        }
-        finally
-        {
-            if (copy is not null)
-            {
-                await copy.DisposeAsync();
-            }
+            await copy.DisposeAsync();
+            throw;
         }
     }
 
@@ -105,5 +96,5 @@ internal sealed record RestoreSource(string Id)
 
     public override string ToString() => Survivor is null ? Content!.Path : $"the data of {Survivor}";
 
-    private KeyHistory History(CancellationToken cancellationToken) => KeyHistory.Of(File!, Content!, cancellationToken);
+    public KeyHistory History(CancellationToken cancellationToken) => KeyHistory.Of(File!, Content!, cancellationToken);
 }

@@ -26,7 +26,9 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
         OnFailure = StartAgainAsync,
     }.When(state.IsStacked && state.Pending.Length > 0);
 
-    public Phase Start => new Phase("start-control-plane", $"Start {Components}, and wait for the API server")
+    public Phase Start => new Phase(
+        "start-control-plane",
+        state.Source.IsSalvaged ? "Start the API server, and wait for it" : $"Start {Components}, and wait for the API server")
     {
         Pending = Change.On(state.Members, "move their manifests back"),
         Apply = StartAsync,

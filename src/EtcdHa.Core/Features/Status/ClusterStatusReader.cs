@@ -133,6 +133,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             facts = await FactLimits.OrAsync(CopyReader.WithDatabasesAsync(facts, hosts, IsWanted, cancellationToken), _ => facts);
         }
 
+        facts = await new DamageCheck(facts, hosts).RunAsync(options.Limits.SlowMember, cancellationToken);
         if (readsAll || facts.IsUnmarked || options.Backups is [])
         {
             Task<ClusterFacts> reading = Task.Run(() => CopyReader.WithFiles(facts, files, readsAll, cancellationToken), cancellationToken);

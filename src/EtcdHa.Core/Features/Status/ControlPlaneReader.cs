@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -17,7 +18,8 @@ namespace EtcdHa.Core.Features.Status;
 internal sealed class ControlPlaneReader(
     EtcdTopology topology, SshAccess ssh, EtcdClusterClient etcd, FactLimits limits, TimeProvider clock)
 {
-    private static readonly StoppedControlPlane[] Groups = [StoppedControlPlane.ForExternalRestore, StoppedControlPlane.ForObjectRestore];
+    private static readonly StoppedControlPlane[] Groups =
+        [StoppedControlPlane.ForExternalRestore, StoppedControlPlane.ForObjectRestore, StoppedControlPlane.Held];
 
     /// <summary>Returns the facts with <see cref="ClusterFacts.ControlPlane"/> and <see cref="ClusterFacts.Kubernetes"/>.</summary>
     /// <param name="querying">Completes when the members' health is known. The listed hosts are inspected meanwhile.</param>
@@ -94,12 +96,26 @@ internal sealed class ControlPlaneReader(
                 Limits = limits,
             };
             time = limits.Cutoff;
-            return host with { Answers = await probe.RunAsync(cancellationToken) };
+            Task<ApiServerAnswers?> probing = probe.RunAsync(cancellationToken);
+            host = host with { Objects = await FactLimits.OrAsync(ListAsync(await reading, host, session, cancellationToken), _ => null) };
+            return host with { Answers = await probing };
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
         {
             return host with { Failure = FactLimits.Describe(e, time) };
         }
+    }
+
+    private async Task<ListedObjects?> ListAsync(
+        ClusterFacts facts, ControlPlaneCheck host, HostSession session, CancellationToken cancellationToken)
+    {
+        if (!host.Stopped.Contains(StoppedControlPlane.Held) || facts is not { HasQuorum: true, View.Endpoint: { } member })
+        {
+            return null;
+        }
+
+        return await new ObjectListing(session, host.ApiServer?.Manifest, new MemberKeys(etcd, topology, member).ReadAsync)
+            .ReadAsync(cancellationToken);
     }
 
     private async Task<ControlPlaneCheck> WithFilesAsync(ControlPlaneCheck host, HostSession session, CancellationToken cancellationToken)

@@ -51,6 +51,25 @@ internal static class HostDatabase
         }
     }
 
+    /// <summary>Returns the damage in the few pages that hold the revision; null if they are valid, or could not be read.</summary>
+    public static Task<string?> DamageAsync(ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
+    {
+        return ReadAsync(hosts, member, path, Read, cancellationToken);
+
+        string? Read(Stream file)
+        {
+            try
+            {
+                _ = SnapshotContent.ReadPosition(file, cancellationToken);
+                return null;
+            }
+            catch (SnapshotDamageException e)
+            {
+                return e.Message;
+            }
+        }
+    }
+
     private static async Task<T?> ReadAsync<T>(
         ClusterHosts hosts, EtcdMember member, string path, Func<Stream, T> read, CancellationToken cancellationToken)
     {
@@ -62,7 +81,7 @@ internal static class HostDatabase
             // A dedicated thread, because each read blocks until the host has sent the data.
             return await Task.Factory.StartNew(() => read(file), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
-        catch (Exception e) when (e is EtcdHaException or SnapshotDamageException)
+        catch (Exception e) when (e is EtcdHaException or SnapshotDamageException or IOException)
         {
             return default;
         }
@@ -88,6 +107,12 @@ internal static class HostDatabase
             if (_piece.Start != start)
             {
                 _piece = (start, file.ReadAsync(start, ChunkLength, cancellationToken).GetAwaiter().GetResult());
+            }
+
+            // A read error on the host only shortens the answer, and must not be taken for a truncated database.
+            if (_piece.Bytes.Length < Math.Min(ChunkLength, Length - start))
+            {
+                throw new IOException("the host has sent only a part of the file");
             }
 
             ReadOnlySpan<byte> rest = _piece.Bytes.Span[Math.Min(skipped, _piece.Bytes.Length)..];

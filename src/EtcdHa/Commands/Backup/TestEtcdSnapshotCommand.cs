@@ -16,9 +16,10 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet checks every database page and the SHA-256 checksum at the end of the snapshot file. The command "etcdctl snapshot
 /// status" does not check that checksum.</para>
-/// <para>The Integrity property of the output has one of three values. Verified means that the file is exactly what etcd wrote. NoChecksum
+/// <para>The Integrity property of the output has one of four values. Verified means that the file is exactly what etcd wrote. NoChecksum
 /// means that the database is intact but has no checksum, for example because it was copied from a data directory. Invalid means that the
-/// file is damaged. The Findings property shows where the damage is.</para>
+/// file is damaged. The Findings property shows where the damage is. Salvaged means that Repair-EtcdDatabase wrote the file. Such a
+/// file can be restored, but does not pass.</para>
 /// <para>With -Topology, the cmdlet compares the hash of the snapshot's data with the hash that the running members compute for the same
 /// revision. The HashCheck property is then Match, Mismatch or Compacted. Compacted means that the members have already compacted that
 /// revision. Compacted does not indicate a problem with the file.</para>

@@ -169,7 +169,11 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
             BackupFolder = _backupPaths.Find(Directory.Exists),
             OtherFiles = SnapshotFiles.OthersIn(_backupPaths, _backups),
             Snapshots =
-                [.. _backups.Where(b => b is { IsVerified: true, IsEncrypted: false }).Select(b => new SavedSnapshot(b.Snapshot, b))],
+            [
+                .. from backup in _backups
+                   where (backup.IsVerified || backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Salvaged) && !backup.IsEncrypted
+                   select new SavedSnapshot(backup.Snapshot, backup),
+            ],
         };
         cluster.Pipeline.WriteObject(await cluster.ReadStatusAsync(options, cancellationToken));
     }

@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// <summary>Named situations, as facts. To add one, add a line here, and run build.ps1 -Task Approve.</summary>
 internal static class Casebook
 {
-    private const string Panic = "panic: freepages: failed to get all reachable pages";
-    private const string BadLog = "failed to read WAL, cannot be repaired: walpb: crc mismatch";
+    public const string Panic = "panic: freepages: failed to get all reachable pages";
+    public const string BadLog = "failed to read WAL, cannot be repaired: walpb: crc mismatch";
 
     private static readonly ModelHost Up = ModelHost.Healthy;
     private static readonly ModelHost Exited = Up with { Pod = Pod.Exited };
@@ -168,7 +168,7 @@ internal static class Casebook
         ["upkeep: a host was edited"] = Edited,
         ["upkeep: the backups fail"] = FailingBackups,
         ["upkeep: authentication is enabled"] = () => Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Unknown),
-    }.Concat(KubernetesCases.All).ToDictionary();
+    }.Concat(KubernetesCases.All).Concat(SalvageCases.All).ToDictionary();
 
     public static ClusterFacts External(params ModelHost[] hosts) => ModelFacts.Of(new(hosts));
 
@@ -215,7 +215,7 @@ internal static class Casebook
         ],
     };
 
-    private static ClusterFacts Logging(ClusterFacts facts, string error)
+    public static ClusterFacts Logging(ClusterFacts facts, string error)
         => WithFirstHost(facts, host => host with { Log = error }) with
         {
             Causes = new([], [new(facts.Topology.Members[0], ["a full disk"], error)]),

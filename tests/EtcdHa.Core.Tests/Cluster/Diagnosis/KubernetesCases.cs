@@ -1,9 +1,11 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Documents.StaticPods;
+using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.Casebook;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
 
@@ -63,6 +65,15 @@ internal static class KubernetesCases
             Certificates = [Client(EtcdCertificateState.WrongCa, "signed by another CA")],
         }),
 
+        ["hold: volumes are not retained"] = () => Held(new() { VolumesAtRisk = 2, UnlistableTypes = [] }),
+        ["hold: all volumes are retained"] = () => Held(new() { VolumesAtRisk = 0, UnlistableTypes = [] }),
+        ["hold: the API server is down"] = () => Held(new(), Down),
+        ["hold: a Secret is unreadable"] = () => Held(
+            new() { VolumesAtRisk = 0, UnlistableTypes = ["secrets"], Unreadable = [ObjectKey.Below("secrets", "shop/db")!] },
+            Down with { Problem = "informer-sync failed" }),
+        ["hold: the control plane is unknown"] = ()
+            => With(Used, Unknown).WithHosts(host => host with { Operations = [new(OperationKind.ControllerHold)] }),
+
         ["log: a slow disk"] = () => Logging(Every(LogEventKind.SlowSync, 6, "6.01s")),
         ["log: frequent elections"] = () => Logging(Elections()),
         ["log: a member's certificate is rejected"] = () => Logging(Rejections("10.0.0.7")),
@@ -88,6 +99,9 @@ internal static class KubernetesCases
 
     private static ControlPlaneCheck Host(HostApiServer server, ApiServerAnswers? answers)
         => new("cp0", []) { Addresses = [Address], ApiServer = server, Answers = answers };
+
+    private static ClusterFacts Held(ListedObjects objects, ApiServerAnswers? answers = null)
+        => With(Used, Host(Running, answers ?? Working) with { Stopped = [StoppedControlPlane.Held], Objects = objects });
 
     private static ControlPlaneCheck Claimed(ControlPlaneCheck host) => host with { Host = Address, IsListed = false };
 

@@ -87,6 +87,7 @@ public sealed class WhatIfTests : CommandTest
         [
             "Confirm-EtcdClusterData", "New-EtcdDrillCluster", "Restore-EtcdObject",
             "Add-EtcdMember", "Backup-EtcdCluster", "Clear-EtcdAlarm", "Copy-EtcdClientFiles", "Copy-EtcdBackup", "Import-EtcdCluster",
+            "Repair-EtcdDatabase",
             "Install-EtcdCluster", "Move-EtcdCluster", "Move-EtcdLeader", "Set-EtcdMember", "Optimize-EtcdDatabase", "Remove-EtcdMember",
             "Repair-EtcdMember", "Restart-EtcdMember", "Restore-EtcdCluster", "Start-EtcdMember", "Stop-EtcdMember", "Test-EtcdSnapshot",
             "Uninstall-EtcdCluster", "Clear-EtcdHost", "Update-EtcdCertificate", "Update-EtcdCertificateAuthority",

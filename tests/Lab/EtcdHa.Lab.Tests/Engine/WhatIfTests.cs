@@ -32,6 +32,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         ["Copy-EtcdClientFiles"] =
             "$topology | Copy-EtcdClientFiles -StagingPath $staging -SshTarget $target -CertificatesDir /etc/control-plane -WhatIf",
         ["Copy-EtcdMemberFiles"] = "$topology | Copy-EtcdMemberFiles -StagingPath \"$work/other\" -ReplaceCa -WhatIf",
+        ["Repair-EtcdDatabase"] = "$topology | Repair-EtcdDatabase -Path \"$work/backups\" -Member infra0 -WhatIf",
         ["Copy-EtcdBackup"] = "$topology | Copy-EtcdBackup \"$work/backups\" -StagingPath $staging -WhatIf",
         ["Remove-EtcdMember"] = "$topology | Remove-EtcdMember -Member infra2 -StagingPath $staging -WhatIf",
         ["Set-EtcdMember"] = "$topology | Set-EtcdMember -Member infra2 -NewName etcd-c -StagingPath $staging -WhatIf",

@@ -19,6 +19,9 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
     /// <summary>Performs the first step, if that has no command.</summary>
     public Action? ByHand { get; init; }
 
+    /// <summary>Words that the errors of a command must have; null if every command must succeed.</summary>
+    public string? ExpectedError { get; init; }
+
     public LabHost From { get; init; } = LabEnvironment.Hosts()[0];
 
     public static EtcdClusterStatus ReadStatus(OperatorFolder folder)
@@ -74,13 +77,17 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
     {
         if (step.Command.Length > 0)
         {
-            folder.Succeed(step.Command, TimeSpan.FromMinutes(8));
+            ScriptResult result = folder.Run($". {{ {step.Command} }} | Out-String -Width 200", TimeSpan.FromMinutes(8));
+            string errors = string.Join('\n', result.Errors);
+            TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', [.. result.Output, .. result.Warnings, errors]));
+            Assert.True(errors.Length == 0 || (ExpectedError is { } words && errors.Contains(words, StringComparison.Ordinal)), errors);
             return;
         }
 
         // A control plane host without a member is named by its address.
         LabHost[] named = [.. LabEnvironment.Hosts().Where(host => step.Description.Contains(host.Name, StringComparison.Ordinal))];
-        ShellAdvice.Follow(step.Description, named is [] ? [controlPlane ?? From] : named, timeoutSec: 320);
+        bool namesAddress = step.Description.Contains($"On {controlPlane?.Address},", StringComparison.Ordinal);
+        ShellAdvice.Follow(step.Description, named is [] || namesAddress ? [.. named.Union([controlPlane ?? From])] : named, timeoutSec: 320);
         if (step.Description.Contains("Import-EtcdCluster -Refresh", StringComparison.Ordinal))
         {
             folder.Succeed("T | Import-EtcdCluster -Refresh -AcceptChanges");

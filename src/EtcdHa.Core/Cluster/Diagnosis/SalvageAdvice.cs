@@ -1,0 +1,95 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Host.DataDirectory;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Decides when a damaged database is worth salvaging, and when a salvaged backup is worth restoring.</summary>
+internal static class SalvageAdvice
+{
+    public static bool Covers(DataCopy copy) => copy.Damaged is not null || copy.Integrity == EtcdDataCopyIntegrity.Salvaged;
+
+    /// <summary>Returns null if a damaged or salvaged copy may have data that no better copy has.</summary>
+    public static string? WhyNotNeeded(ClusterFacts facts, DataCopy copy)
+    {
+        if (facts.HasQuorum ? !facts.NeedsRollback && !facts.IsBehindCache : IntactMembers(facts) >= facts.Majority)
+        {
+            return "a quorum has the cluster's data";
+        }
+
+        long? revision = copy.Damaged is { } damaged ? damaged.Revision : copy.Revision;
+        if (Intact(facts).FirstOrDefault(other => other.Revision >= revision && other.Relation == Relation.History) is { } better)
+        {
+            return $"{better} is intact, and at least as new";
+        }
+
+        return copy.Damaged is not null && facts.Copies.Any(other => IsSalvageOf(facts, other, copy)) ? "it has been salvaged" : null;
+    }
+
+    /// <summary>Returns the salvages and their restores, newest data first. Beside an intact copy, each is a question.</summary>
+    public static IEnumerable<Proposal> Of(ClusterFacts facts)
+    {
+        DataCopy[] needed = [.. facts.Copies.Where(copy => Covers(copy) && IsOfCluster(facts, copy) && WhyNotNeeded(facts, copy) is null)];
+        DataCopy? intact = Intact(facts).FirstOrDefault();
+
+        // Nothing shows whose data a damaged file has, so it is offered only if there is no other copy.
+        bool hasOther = intact is not null || !needed.All(IsDamagedFile);
+        foreach (DataCopy copy in needed.Where(copy => !hasOther || !IsDamagedFile(copy))
+            .OrderByDescending(copy => (copy.Revision ?? long.MaxValue, copy.Damaged is null)))
+        {
+            Proposal step = RestoreAdvice.Use(facts, copy);
+            yield return intact is null ? step : step.If(EtcdActionCondition.IntactCopyIsTooOld, $"{intact}{Age(facts, intact)} is too old");
+        }
+
+        static bool IsDamagedFile(DataCopy copy) => copy is { Damaged: not null, Host: null };
+    }
+
+    public static Proposal Salvage(ClusterFacts facts, DataCopy copy)
+    {
+        Proposal step = new($"Salvage {copy} into a new backup. This changes nothing on the hosts.", "Repair-EtcdDatabase")
+        {
+            Kind = EtcdActionKind.FetchCopy,
+            Arguments = [("Path", facts.BackupFolder ?? "./backups")],
+            Sequel = "Then run Get-EtcdCluster with that folder in -BackupPath. See about_EtcdHa_DamagedDatabase.",
+        };
+        step = copy.Host is { } member ? step.With("Member", member.Name) : step;
+        return copy.Kind == EtcdDataCopyKind.Member ? step : step.With("Source", copy.Path);
+    }
+
+    private static IEnumerable<DataCopy> Intact(ClusterFacts facts)
+        => facts.Copies.Where(copy => copy is { IsReadable: true, Problem: null } && RestoreAdvice.IsUseful(facts, copy));
+
+    private static int IntactMembers(ClusterFacts facts)
+        => Intact(facts).Count(copy => copy.Kind == EtcdDataCopyKind.Member && facts.Members.Any(host => host.Member == copy.Host));
+
+    // A restore moves the damaged data aside, and must not lead to its salvage at the next outage.
+    private static bool IsOfCluster(ClusterFacts facts, DataCopy copy)
+    {
+        bool isRelated = copy.Owner == Ownership.Ours || (copy.Owner == Ownership.Unknown && facts.SharesMember(copy));
+        bool wasGivenUp = copy.Relation is Relation.RolledBack or Relation.Elsewhere
+            || (copy.Host is not null && OtherDatabase.IsLeftOnPurpose(copy.Path));
+        return copy.Problem is null && isRelated && !wasGivenUp;
+    }
+
+    private static bool IsSalvageOf(ClusterFacts facts, DataCopy salvaged, DataCopy damaged)
+    {
+        bool isOwnData = damaged.Kind == EtcdDataCopyKind.Member || damaged.Path == HostDatabase.PathOf(facts.Topology);
+        string source = damaged.Host is not { } host ? damaged.Path : host.Name + (isOwnData ? "" : $":{damaged.Path}");
+        if (salvaged is not { Integrity: EtcdDataCopyIntegrity.Salvaged, Snapshot.Backup: { } backup } || backup.Source != source)
+        {
+            return false;
+        }
+
+        // The folder can also have the salvage of an earlier outage.
+        return IsOfCluster(facts, salvaged) && (damaged.Damaged!.Revision is { } revision
+            ? salvaged.Revision == revision
+            : !isOwnData || backup.ClusterId == facts.HostOf(damaged.Host!)?.ClusterId);
+    }
+
+    private static string Age(ClusterFacts facts, DataCopy copy) => (facts.Now - copy.Time) switch
+    {
+        null => "",
+        { TotalHours: < 2 } age => $", from {Plural.Of((long)Math.Max(0, age.TotalMinutes), "minute")} ago,",
+        { TotalDays: < 2 } age => $", from {Plural.Of((long)age.TotalHours, "hour")} ago,",
+        { } age => $", from {Plural.Of((long)age.TotalDays, "day")} ago,",
+    };
+}

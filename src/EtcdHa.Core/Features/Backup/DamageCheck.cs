@@ -1,0 +1,76 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.Snapshots.Salvage;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Host.Files;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>Verifies the databases on the hosts that may be damaged. One that cannot be read in time stays unverified.</summary>
+internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
+{
+    // A larger download would not finish within the time of a status.
+    private const long MaxLength = 512 << 20;
+
+    public async Task<ClusterFacts> RunAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout);
+        return facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(host => VerifyAsync(host, limit.Token))) };
+    }
+
+    private static VerifiedDatabase Verify(Stream file, bool hasEtcdFailed, CancellationToken cancellationToken)
+    {
+        EtcdSnapshot read = SnapshotReader.Read(file, "", cancellationToken);
+        string? damage = read.Integrity == EtcdSnapshotIntegrity.Invalid ? read.Findings[^1].ToString() : null;
+        if (damage is null && !hasEtcdFailed)
+        {
+            return new(Damage: null);
+        }
+
+        // Any crash during a commit leaves newer pages, so they count as damage only if etcd rejects the database too.
+        DamagedDatabase database = new(file, cancellationToken);
+        return new(damage ?? (database.IsIntact ? null : "its tree lacks revisions that other pages have"))
+        {
+            Revision = database.Revision,
+            Members = database.Members,
+        };
+    }
+
+    private async Task<InspectedHost> VerifyAsync(InspectedHost host, CancellationToken cancellationToken)
+    {
+        bool isNeeded = !facts.HasQuorum || facts.NeedsRollback;
+        bool isDown = host.IsDamaged || (host.Etcd.Own.Count == 0 && facts.Causes.Stopping(host.Member) is null);
+        bool checksOwn = isNeeded && isDown && host is { Data.DatabaseSize: not null, Etcd.ReadFailure: null } && !facts.IsForeign(host.Member);
+        string own = HostDatabase.PathOf(facts.Topology);
+        IEnumerable<string> others = host.OtherDatabases
+            .Where(other => other.WasRead && (other.Content is null || (isNeeded && !OtherDatabase.IsLeftOnPurpose(other.Path))))
+            .Select(other => other.Path);
+        Dictionary<string, VerifiedDatabase> verified = [];
+        foreach (string path in (checksOwn ? others.Prepend(own) : others).Distinct())
+        {
+            if (await FactLimits.OrAsync(VerifyAsync(host, path, path == own && host.IsDamaged, cancellationToken), _ => null) is { } result)
+            {
+                verified[path] = result;
+            }
+        }
+
+        return verified.Count == 0 ? host : host with { Verified = verified };
+    }
+
+    private async Task<VerifiedDatabase?> VerifyAsync(InspectedHost host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
+    {
+        RemoteFile file = await RemoteFile.OpenAsync(await hosts.OpenAsync(host.Member, cancellationToken), path, cancellationToken);
+        string? damage = await HostDatabase.DamageAsync(hosts, host.Member, path, cancellationToken);
+        VerifiedDatabase? partly = damage is null ? null : new(damage);
+        return file.Length > MaxLength ? partly : await FactLimits.OrAsync(ReadAllAsync(), _ => partly);
+
+        async Task<VerifiedDatabase?> ReadAllAsync()
+        {
+            await using FileStream copy = await OpenSnapshot.DownloadAsync(file, Path.GetTempPath(), cancellationToken);
+            return Verify(copy, hasEtcdFailed && !EtcdLog.ReportsLogDamage(host.Log), cancellationToken);
+        }
+    }
+}

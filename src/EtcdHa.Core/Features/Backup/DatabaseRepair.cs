@@ -1,0 +1,151 @@
+using System.IO.Enumeration;
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.Snapshots.Salvage;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
+using EtcdHa.Core.Host.DataDirectory;
+
+namespace EtcdHa.Core.Features.Backup;
+
+/// <summary>Writes a salvaged backup from a damaged database. It changes neither the database nor its host.</summary>
+/// <param name="path">The absolute path of the snapshot file to write, or of a folder.</param>
+internal sealed class DatabaseRepair(string path, Action<string> progress, TimeProvider clock)
+{
+    /// <summary>The keys to leave out. <c>*</c> and <c>?</c> are wildcards.</summary>
+    public IReadOnlyList<string> ExcludedKeys { get; init; } = [];
+
+    /// <param name="source">A database, a snapshot or a data directory on the workstation.</param>
+    /// <param name="cluster">Only names the backup.</param>
+    /// <exception cref="EtcdStagingException"><c>NothingToSalvage</c>, <c>ExcludedKeyNotFound</c>, <c>SnapshotUnreadable</c>,
+    /// <c>SnapshotUnwritable</c>.</exception>
+    public async Task<EtcdDatabaseRepair> OfFileAsync(string source, string? cluster, CancellationToken cancellationToken)
+    {
+        using SalvageSource files = new();
+        files.Open(source, cancellationToken);
+        return await WriteAsync(files, source, new(), Describe, cancellationToken);
+
+        EtcdBackup Describe(EtcdSnapshot snapshot) => new()
+        {
+            Path = snapshot.Path,
+            Cluster = cluster ?? string.Join(',', snapshot.Members.Select(member => member.Name).DefaultIfEmpty("unknown").Take(7)),
+            ClusterId = files.ClusterId,
+            ClusterUid = snapshot.ClusterUid,
+            Time = clock.GetUtcNow(),
+            Source = source,
+            Snapshot = snapshot,
+        };
+    }
+
+    /// <param name="source">A database or a data directory on the member's host; null for the member's own.</param>
+    /// <exception cref="EtcdHaException">See <see cref="OfFileAsync"/> and <see cref="SalvageSource.DownloadAsync"/>.</exception>
+    public async Task<EtcdDatabaseRepair> OfMemberAsync(
+        ClusterContext context, EtcdMember member, string? source, CancellationToken cancellationToken)
+    {
+        EtcdTopology topology = context.Topology;
+        BackupInspector inspector = new(context);
+        using SalvageSource files = new();
+        string database = await files.DownloadAsync(context, member, source, Path.GetTempPath(), cancellationToken);
+        bool isOwn = database == HostDatabase.PathOf(topology);
+        string name = isOwn ? member.Name : $"{member}:{database}";
+        BackupHostFiles found = await inspector.ObserveHostsAsync(cancellationToken);
+        return await WriteAsync(files, name, found, Describe, cancellationToken);
+
+        // With the default token, data that was moved aside may be from an earlier cluster with the same ID. Only its own key identifies it.
+        EtcdBackup Describe(EtcdSnapshot snapshot)
+        {
+            string? id = files.ClusterId;
+            string? uid = snapshot.ClusterUid;
+            if (isOwn && id is not null && id == topology.ClusterId)
+            {
+                ClusterRecord[] records = [.. found.Answers.SelectMany(host => host.Item2.Of(ClusterRecord.Query))];
+                uid = ClusterIdentity.ChooseUid(topology, id, new PlacedCertificate(found.Ca ?? "", default).Document?.Sha256, records, [uid]);
+            }
+
+            ClusterHistory history = ClusterRecorder.HistoryOf(context, new(uid), ClusterView.NotQueried(topology, ""), [.. found.Answers]);
+            return inspector.Describe(member, clock.GetUtcNow(), id, uid, snapshot) with
+            {
+                Source = name,
+                Timeline = id is null ? null : history.At(id).Current?.ToString(),
+            };
+        }
+    }
+
+    private async Task<EtcdDatabaseRepair> WriteAsync(
+        SalvageSource files, string name, BackupHostFiles found, Func<EtcdSnapshot, EtcdBackup> describe, CancellationToken cancellationToken)
+    {
+        if (BackupWriter.IsFile(path))
+        {
+            BackupWriter.RequireNotExists(new(path));
+        }
+
+        DatabaseSalvage salvage = Choose(files, name, cancellationToken);
+        EtcdBackup backup = await BackupWriter.WriteAsync(path, EtcdCompression.None, found, SaveAsync, cancellationToken);
+        return new()
+        {
+            Backup = backup,
+            IsTreeIntact = salvage.IsTreeIntact,
+            Types = [.. salvage.Counts.Select(type => new EtcdSalvagedType(type.Key, type.Value))],
+            Findings = [.. salvage.Findings],
+            Warnings = [.. salvage.Warnings()],
+        };
+
+        async Task<EtcdBackup> SaveAsync(string folder)
+        {
+            progress("Writing the salvaged backup");
+            string file = Path.Combine(folder, BackupWriter.SnapshotName);
+            await SnapshotFile.WriteAsync(file, to => Task.Run(() => salvage.Write(to, cancellationToken)), _ => Task.CompletedTask);
+
+            progress("Checking the salvaged backup");
+            await using FileStream first = File.OpenRead(file);
+            await using FileStream second = File.OpenRead(file);
+            EtcdSnapshot written = SnapshotReader.Read(first, BackupWriter.SnapshotName, cancellationToken, second);
+            if (written.Integrity != EtcdSnapshotIntegrity.Salvaged || written.Keys != salvage.Keys)
+            {
+                throw new IOException("the new file fails its verification, so the source may have changed while it was read");
+            }
+
+            return describe(written);
+        }
+    }
+
+    private DatabaseSalvage Choose(SalvageSource files, string name, CancellationToken cancellationToken)
+    {
+        HashSet<string> literal = [.. ExcludedKeys];
+        string[] patterns = [.. literal.Where(key => key.AsSpan().ContainsAny('*', '?'))];
+        HashSet<string> unused = [.. literal];
+        DatabaseSalvage salvage;
+        try
+        {
+            progress("Reading all pages and the write-ahead log");
+            salvage = new(new(files.Database, cancellationToken), new(files.Logs, cancellationToken));
+            salvage.Choose(literal.Count == 0 ? null : IsExcluded, cancellationToken);
+        }
+        catch (IOException e)
+        {
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnreadable, name, e.Message);
+        }
+
+        if (salvage.Keys == 0)
+        {
+            throw new EtcdStagingException(EtcdError.NothingToSalvage, name);
+        }
+
+        // After a typing error, the backup would still have the object that the operator meant to leave out.
+        if (unused.Count > 0)
+        {
+            throw new EtcdStagingException(EtcdError.ExcludedKeyNotFound, name, string.Join(", ", unused));
+        }
+
+        return salvage;
+
+        bool IsExcluded(string key)
+        {
+            string[] matching = [.. patterns.Where(pattern => FileSystemName.MatchesSimpleExpression(pattern, key, ignoreCase: false))];
+            unused.ExceptWith([key, .. matching]);
+            return matching.Length > 0 || literal.Contains(key);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>
+/// Checks that an API server can list every resource type. One value that it cannot decode or decrypt breaks all lists of its type, and
+/// the error rarely names it. Neither a value nor an error, which can quote one, leaves the host.
+/// </summary>
+/// <param name="keys">The keys that etcd has.</param>
+internal sealed class ObjectListing(HostSession session, ApiServerManifest? manifest, KeyReader keys)
+{
+    // More than a few unreadable values have a common cause, such as a missing encryption key.
+    private const int MaxUnreadable = 5;
+    private const int MaxNames = 200;
+
+    private const string DecodingErrors = "proto:|protobuf|unexpected EOF|json|yaml|decod|invalid character|PKCS7|padding|block size|"
+        + "authentication failed|output array|stored data";
+
+    public async Task<ListedObjects> ReadAsync(CancellationToken cancellationToken)
+    {
+        const string Policies = """--output=jsonpath={range .items[*]}{.spec.persistentVolumeReclaimPolicy}{"\n"}{end}""";
+        (Outcome outcome, string[] policies) = await RunAsync(["get", ObjectKey.Volumes, Policies], cancellationToken);
+        ListedObjects listed = new() { VolumesAtRisk = outcome == Outcome.Success ? policies.Count(policy => policy != "Retain") : null };
+
+        // The discovery also fails if an extension API server is down, but then still has the other types.
+        string[] types = (await RunAsync(["api-resources", "--verbs=list", "--output=name"], cancellationToken)).Lines;
+        if (types.Length == 0)
+        {
+            return listed;
+        }
+
+        List<(string Type, Outcome)> failing = await FailingAsync(
+            [.. types.Except(["componentstatuses"])], some => ["--all-namespaces", "--", string.Join(',', some)], cancellationToken);
+        List<ObjectKey> unreadable = [];
+        foreach ((string type, _) in failing)
+        {
+            unreadable.AddRange(await UnreadableAsync(type, cancellationToken));
+        }
+
+        return listed with { UnlistableTypes = [.. failing.Select(one => TerminalText.Line(one.Type))], Unreadable = [.. unreadable.Distinct()] };
+    }
+
+    private async Task<List<ObjectKey>> UnreadableAsync(string type, CancellationToken cancellationToken)
+    {
+        List<ObjectKey> stored = [];
+        await keys(Visit, cancellationToken);
+
+        // The key of a built-in type lacks its API group.
+        string storedType = stored.Exists(key => key.ResourceType == type) ? type : type.Split('.')[0];
+        List<ObjectKey> unreadable = [];
+        foreach (ObjectKey[] some in stored.Where(key => key.ResourceType == storedType).GroupBy(key => key.Namespace)
+            .SelectMany(same => same.Chunk(MaxNames)).TakeWhile(_ => unreadable.Count < MaxUnreadable))
+        {
+            List<(ObjectKey Key, Outcome Outcome)> failing = await FailingAsync(
+                some, part => ["--ignore-not-found", $"--namespace={some[0].Namespace}", "--", type, .. part.Select(key => key.Name)],
+                cancellationToken);
+            unreadable.AddRange(failing.Where(one => one.Outcome == Outcome.Unreadable).Select(one => one.Key));
+        }
+
+        return unreadable;
+
+        void Visit(ReadOnlySpan<byte> key, long revision)
+        {
+            if (ObjectKey.Parse(key) is { } parsed && type.StartsWith(parsed.ResourceType, StringComparison.Ordinal))
+            {
+                stored.Add(parsed);
+            }
+        }
+    }
+
+    // A binary search, because kubectl takes much longer to start than to send a request.
+    private async Task<List<(T, Outcome)>> FailingAsync<T>(T[] items, Func<T[], string[]> arguments, CancellationToken cancellationToken)
+    {
+        List<(T, Outcome)> failing = [];
+        Stack<T[]> open = new([items]);
+        while (failing.Count < MaxUnreadable && open.TryPop(out T[]? part))
+        {
+            Outcome outcome = (await RunAsync(["get", "--output=jsonpath={.kind}", .. arguments(part)], cancellationToken)).Outcome;
+            if (outcome != Outcome.Success && part is [var only])
+            {
+                failing.Add((only, outcome));
+            }
+            else if (outcome != Outcome.Success)
+            {
+                open.Push(part[(part.Length / 2)..]);
+                open.Push(part[..(part.Length / 2)]);
+            }
+        }
+
+        return failing;
+    }
+
+    // Only an error about the value itself may lead to the advice to delete it. A timeout, a webhook or a KMS plugin must not.
+    private async Task<(Outcome Outcome, string[] Lines)> RunAsync(string[] arguments, CancellationToken cancellationToken)
+    {
+        string[] own = manifest is null ? [] : [$"--server={ApiServerHost.UrlOf(manifest)}", "--tls-server-name=kubernetes"];
+        string script = $$"""
+            { error=$(timeout 100 {{ShellSteps.Kubectl}} --cache-dir=/dev/null {{PosixShell.Join([.. own, .. arguments])}} 2>&1 >&4); } 4>&1 && exit
+            case $error in
+                *webhook* | *'rpc error'* | *'no matching'*) exit {{(int)Outcome.Failure}} ;;
+                *'Error from server'*) printf %s "$error" | grep -qiE '{{DecodingErrors}}' && exit {{(int)Outcome.Unreadable}} ;;
+            esac
+            exit {{(int)Outcome.Failure}}
+
+            """;
+        RemoteOutput output = await session.RunAsync(
+            "run kubectl", script.ReplaceLineEndings("\n"), TimeSpan.FromMinutes(2), cancellationToken, repeatable: true);
+        return ((Outcome)output.ExitCode, output.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    private enum Outcome
+    {
+        Success,
+        Failure,
+        Unreadable = 65,
+    }
+}

@@ -1,0 +1,173 @@
+using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.Restore;
+
+/// <summary>
+/// Stops the controller managers and the schedulers before etcd can serve a salvaged backup, and leaves them stopped. They would delete
+/// the volume of a lost claim, and the dependents of a lost owner. For any other source, the phases have nothing to do.
+/// </summary>
+/// <param name="objects">Null unless the restore gives a salvaged backup to the cluster's own control plane.</param>
+internal sealed class ControllerHold(ClusterContext context, RestoreRequest request, RestoreState state, SalvagedObjects? objects)
+{
+    private static readonly StoppedControlPlane Pods = StoppedControlPlane.Held;
+
+    private readonly List<(HostSession Session, bool Serves)> _hosts = [];
+    private readonly List<string> _obstacles = [];
+    private readonly List<string> _lost = [];
+    private readonly HashSet<string> _addresses = [];
+
+    public bool Applies => objects is not null;
+
+    public Phase Stop => new Phase("hold-controllers", "Stop the controller managers and the schedulers until you start them")
+    {
+        Preconditions = [_ => RequireStoppable()],
+        Pending = Change.OnHosts(_hosts.Select(host => host.Session.HostName), $"move their manifests to {Pods.Folder}"),
+        Apply = StopAsync,
+    }.When(Applies);
+
+    public Phase Verify => new Phase("list-objects", "Verify that the API server can list every resource type")
+    {
+        Verify = VerifyAsync,
+    }.When(objects is { HasKubernetes: true });
+
+    /// <summary>The lines for the plan, which are repeated as warnings.</summary>
+    public IEnumerable<string> Notes =>
+    [
+        .. objects?.Risks.Select(risk => $"At risk: {risk}") ?? [],
+        .. _lost.Distinct().Select(host => $"At risk: The controllers on {host} cannot be stopped. Keep that host powered off."),
+    ];
+
+    public Message Advice => "The salvaged backup was restored. The controller managers and the schedulers stay stopped, but kubelets, "
+        + "operators and storage drivers still act on the data. Set the volumes to Retain now. For that step and the next ones, run:"
+        + CommandText.Status(context.Topology, context.StagingPath);
+
+    /// <summary>Finds the control plane hosts. Changes nothing.</summary>
+    public async Task InspectAsync(ControlPlaneHosts connections, RestoreApiServers apiServers, CancellationToken cancellationToken)
+    {
+        if (objects is null)
+        {
+            return;
+        }
+
+        EtcdTopology topology = context.Topology;
+        foreach (EtcdMember node in state.IsStacked ? topology.Members.Where(member => state.Hosts.ContainsKey(member.Name)) : [])
+        {
+            await AddAsync(await context.Hosts.OpenAsync(node, cancellationToken), isOwn: true, state.Members.Contains(node), cancellationToken);
+        }
+
+        string[] lost = [.. request.LostMembers.Select(name => topology.Members.FirstOrDefault(m => m.Name == name)?.Address ?? name)];
+        foreach (EtcdSshTarget target in topology.Members.Aggregate(topology, ControlPlaneRules.WithoutStackedNode).ControlPlaneHosts())
+        {
+            try
+            {
+                HostSession session = (await connections.OpenAsync(target, cancellationToken)).Session;
+                bool isOwn = !apiServers.OfOtherClusters.Contains(session.HostName);
+                await AddAsync(session, isOwn, serves: true, cancellationToken);
+            }
+            catch (EtcdHaException e)
+            {
+                AddUnreached(target.HostName, e.Message);
+            }
+        }
+
+        foreach (string address in topology.HasNoControlPlane() ? [] : objects.ControlPlane.Except(_addresses).ToArray())
+        {
+            AddUnreached(address, "the backup names this control plane host, but the topology does not list it.");
+        }
+
+        if (objects.HasKubernetes && topology.ControlPlane is null && _addresses.Count == 0)
+        {
+            _obstacles.Add("The topology lists no control plane host.");
+        }
+
+        void AddUnreached(string host, string why)
+        {
+            _addresses.Add(host);
+            if (lost.Contains(host))
+            {
+                _lost.Add(host);
+            }
+            else
+            {
+                _obstacles.Add($"{host}: {why}");
+            }
+        }
+    }
+
+    private async Task AddAsync(HostSession session, bool isOwn, bool serves, CancellationToken cancellationToken)
+    {
+        HostAnswer answer = await session.QueryAsync([Pods.Query, AddressCheck.Addresses, HostApiServer.Query], cancellationToken);
+        ControlPlanePods pods = answer.Of(Pods.Query);
+        _addresses.UnionWith(answer.Of(AddressCheck.Addresses).Select(address => address.ToString()));
+        _addresses.Add(answer.Of(HostApiServer.Query).Manifest?["advertise-address"] ?? session.HostName);
+
+        // Endpoints that are not members can be a load balancer for this cluster, or another cluster that must not be changed.
+        string? obstacle = isOwn || pods.Running.Count == 0 ? pods.Obstacle
+            : $"its API server uses no member. If it belongs to this cluster, move the manifests of {Pods} to {Pods.Folder}";
+        if (obstacle is not null)
+        {
+            _obstacles.Add($"{session.HostName}: {obstacle}.");
+        }
+        else if (isOwn)
+        {
+            _hosts.Add((session, serves));
+        }
+    }
+
+    private Task RequireStoppable()
+    {
+        if (_obstacles.Count > 0)
+        {
+            string lines = string.Join('\n', _obstacles.Select(line => $"  {TerminalText.Line(line, TerminalText.MaxSentence)}"));
+            throw new EtcdClusterException(EtcdError.ControllersNotHeld, (Message)lines) { Subject = context.Topology };
+        }
+
+        return Task.CompletedTask;
+    }
+
+    // The members' hosts get a record for an operator who cannot inspect the control plane hosts.
+    private async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (!state.IsStacked)
+        {
+            await new OperationRecord(OperationKind.ControllerHold).BeginAsync(context.Hosts, cancellationToken);
+        }
+
+        await Task.WhenAll(_hosts.Select(host => Pods.StopAsync(host.Session, cancellationToken)));
+    }
+
+    // A problem here must not keep the restore of etcd from finishing.
+    private async Task VerifyAsync(CancellationToken cancellationToken)
+    {
+        ListedObjects listed = new();
+        foreach ((HostSession session, _) in _hosts.Where(host => host.Serves).TakeWhile(_ => listed.UnlistableTypes is null))
+        {
+            listed = await FactLimits.OrAsync(ListAsync(session), _ => listed);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        if (listed.Unreadable.Count > 0)
+        {
+            EtcdClusterException error = new(EtcdError.RestoredObjectsUnreadable, state.Desired, listed.Problem) { Subject = state.Desired };
+            error.Advice = "Check that the API server has the same encryption keys as before the damage. "
+                + HoldFindings.Deletion(state.Desired, state.Members[0], listed.Unreadable) + error.Advice;
+            context.Events.Incomplete(error);
+        }
+        else if (listed.Problem is { } problem)
+        {
+            context.Events.Warning($"The objects are not verified, because {problem}.");
+        }
+
+        async Task<ListedObjects> ListAsync(HostSession session)
+        {
+            HostApiServer server = await session.QueryAsync(HostApiServer.Query, cancellationToken);
+            return await new ObjectListing(session, server.Manifest, state.Source.Keys(cancellationToken)).ReadAsync(cancellationToken);
+        }
+    }
+}

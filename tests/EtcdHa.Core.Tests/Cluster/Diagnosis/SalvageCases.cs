@@ -1,0 +1,54 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using EtcdHa.Core.Tests.Documents.StaticPods;
+using EtcdHa.Core.Tests.Features.Status;
+using static EtcdHa.Core.Tests.Cluster.Diagnosis.Casebook;
+using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>The cases of the <see cref="Casebook"/> with a damaged database. Those named "salvage" must offer one, the others not.</summary>
+internal static class SalvageCases
+{
+    private const string Own = "/var/lib/etcd/member/snap/db";
+    private const string Aside = "/var/lib/etcd/member.bak/snap/db";
+
+    private static readonly ModelHost Up = ModelHost.Healthy;
+    private static readonly ModelHost Exited = Up with { Pod = Pod.Exited };
+
+    public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
+    {
+        ["salvage: no backup"] = () => Damaged(Panicking) with { Snapshots = [] },
+        ["salvage: an old backup"] = () => Damaged(Panicking) with { Now = ModelFacts.Now.AddDays(9) },
+        ["salvage: etcd's log is gone"] = () => Damaged(Stacked(Up with { Pod = Pod.Stopped })) with { Snapshots = [] },
+        ["salvage: the data was moved aside"] = () => Damaged(Stacked(Up with { Trouble = Trouble.StartedEmpty }), path: Aside)
+            .WithHosts(host => host with { OtherDatabases = [new(Aside) { WasRead = true }] }) with { Snapshots = [] },
+        ["salvage: the folder has the salvage of an earlier outage"] = () => Salvaged(Damaged(Panicking), revision: 40),
+        ["no salvage: it is done"] = () => Salvaged(Damaged(Panicking), revision: 900),
+        ["no salvage: the backup is as new"] = () => Damaged(Panicking, revision: Panicking.Snapshots[0].Revision.Revision),
+        ["no salvage: a quorum serves"] = () => Damaged(Logging(Stacked(Exited, Up, Up), Panic)),
+        ["no salvage: a quorum can start"] = () => Damaged(Logging(Stacked(Exited, Exited, Exited), Panic)),
+        ["no salvage: only the log is damaged"] = () => Logging(Stacked(Exited), BadLog) with { Snapshots = [] },
+        ["no salvage: the database was not read in time"] = ()
+            => Stacked(Exited).WithHosts(host => host with { Position = null }) with { Snapshots = [] },
+        ["no salvage: no key is left"] = () => Damaged(Panicking, revision: 0) with { Snapshots = [] },
+    };
+
+    private static ClusterFacts Panicking => Logging(Stacked(Exited), Panic);
+
+    private static ClusterFacts Damaged(ClusterFacts facts, long revision = 900, string path = Own) => WithFirstHost(facts, host => host with
+    {
+        Verified = new Dictionary<string, VerifiedDatabase> { [path] = new("page 7 has the wrong page ID") { Revision = revision } },
+    });
+
+    private static ClusterFacts Salvaged(ClusterFacts facts, long revision)
+    {
+        SavedSnapshot saved = ModelFacts.Backup(facts.Topology, facts.History.Current!, "/prod/salvaged.db", revision);
+        EtcdSnapshot content = saved.Content with { IsSalvaged = true };
+        return facts with { Snapshots = [new(content, saved.Backup! with { Snapshot = content })] };
+    }
+}

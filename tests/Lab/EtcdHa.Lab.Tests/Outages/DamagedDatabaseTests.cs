@@ -1,0 +1,64 @@
+using EtcdHa.Lab.Tests.Causes;
+using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Lab.Tests.Objects;
+using static EtcdHa.EtcdActionCondition;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Lab.Tests.Outages;
+
+/// <summary>The only member's database is damaged, and there is no backup (kubernetes/kubernetes#88574).</summary>
+public sealed class DamagedDatabaseTests
+{
+    private const EtcdActionCondition Answers = NoOtherMemberExists | NoNewerCopyExists | DataIsUnwanted | ObjectsAreReviewed;
+    private const string Controllers = "pgrep -x 'kube-controller|kube-scheduler'";
+
+    private readonly LabHost _node = LabEnvironment.Hosts(1)[0];
+
+    [LabFact]
+    public void The_Pods_run_again_after_a_salvage_with_a_torn_encrypted_Secret()
+    {
+        using var lab = RealLab.Start();
+        _node.KubeadmInitStacked();
+        _node.EncryptSecrets(("key1", 1));
+        Shop shop = new Shop(_node, "shop").Create(policy: "Delete");
+        shop.InDatabase("echo 42 > orders");
+        shop.Kubectl("create secret generic torn $(seq -f --from-literal=key%g=value 1000)");
+        PowerLoss.Hit(_node, PowerLoss.Tearing("/registry/secrets/shop/torn"));
+        KubernetesOperator rescuer = new(lab.Folder, _node) { Answers = Answers, ExpectedError = "/registry/secrets/shop/torn" };
+
+        Assert.Equal(DataDamaged, rescuer.Rescue()[0]);
+
+        Assert.Equal("secret/db", shop.Kubectl("get secrets --output name"));
+        Assert.Equal("hunter2", shop.Kubectl("get secret db --output jsonpath={.data.password} | base64 -d"));
+        shop.Kubectl("delete pod db-0");
+        Assert.Equal("42", shop.InDatabase("cat orders"));
+    }
+
+    [LabFact]
+    public void With_external_etcd_the_restore_needs_the_control_plane_and_another_restore_does_not_end_the_hold()
+    {
+        const string Restore = "Restore-EtcdCluster ./etcd.yaml -ClusterName prod -ConfirmMemberList";
+        LabHost controlPlane = LabEnvironment.Hosts(2)[1];
+        using var lab = RealLab.Start();
+        using var owner = OperatorFolder.Build(lab.Folder + "/owner", $"{_node.Name}={_node.Address}");
+        owner.Succeed($"T | New-EtcdExternalConfig ./kubeadm-config.yaml; T | Copy-EtcdClientFiles ubuntu@{controlPlane.Address}");
+        controlPlane.KubeadmInit(File.ReadAllText(owner.Path + "/kubeadm-config.yaml"));
+        Assert.Equal("SalvageSourceInUse", owner.ErrorOf($"Repair-EtcdDatabase ./etcd.yaml ./backups -Member {_node}"));
+        PowerLoss.Hit(_node, ":");
+        KubernetesOperator rescuer = new(lab.Folder, controlPlane) { Answers = Answers };
+        using OperatorFolder folder = rescuer.Import();
+        folder.Succeed($"$salvage = Repair-EtcdDatabase ./etcd.yaml ./backups -Member {_node}");
+
+        Assert.Equal("RestoreSourceSalvaged", folder.ErrorOf($"{Restore} -BackupPath $salvage.Backup"));
+        Assert.Equal("ControllersNotHeld", folder.ErrorOf($"{Restore} -BackupPath $salvage.Path"));
+
+        File.AppendAllText(folder.Path + "/etcd.yaml", $"controlPlane: [ubuntu@{controlPlane.Address}]\n");
+        folder.Succeed($"{Restore} -BackupPath $salvage.Path", TimeSpan.FromMinutes(8));
+        Assert.Equal(1, controlPlane.TryRoot(Controllers).ExitCode);
+        folder.Succeed($"T | Backup-EtcdCluster ./later.db; {Restore} -BackupPath ./later.db -Rollback", TimeSpan.FromMinutes(8));
+        Assert.Equal(1, controlPlane.TryRoot(Controllers).ExitCode);
+
+        Assert.Equal([ControllersHeld], rescuer.Rescue());
+        controlPlane.Root($"until {Controllers}; do sleep 1; done", timeoutSec: 120);
+    }
+}
