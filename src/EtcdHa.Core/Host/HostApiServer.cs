@@ -17,6 +17,10 @@ internal sealed record HostApiServer(
     private const string Script = """
         ! [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] ||
             printf 'apiserver-manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"
+        for file in /etc/kubernetes/manifests/*; do
+            case ${file##*/} in etcd.yaml | kube-apiserver.yaml | kube-controller-manager.yaml | kube-scheduler.yaml) continue ;; esac
+            if [ -f "$file" ] && grep -qE '^  name: "?kube-apiserver"?$' "$file"; then printf 'apiserver-copy|%s\n' "$file"; fi
+        done
         for process in /proc/[0-9]*; do
             { read -r comm < "$process/comm"; } 2>/dev/null || continue
             [ "$comm" = kube-apiserver ] || continue
@@ -42,6 +46,9 @@ internal sealed record HostApiServer(
         $"if [ -e {Path} ] || [ -e {StoppedControlPlane.RestoreFolder}/kube-apiserver.yaml ]; then echo 'has-api-server|yes'; fi",
         answer => answer.Value("has-api-server") is not null);
 
+    /// <summary>Another file that defines the same pod, such as a backup of the manifest; null if there is none.</summary>
+    public string? OtherManifest { get; init; }
+
     /// <summary>False if the host has neither a manifest nor a running API server, for example before <c>kubeadm init</c>.</summary>
     public bool Exists => Text.Length > 0 || Processes.Count > 0;
 
@@ -61,7 +68,10 @@ internal sealed record HostApiServer(
                     long.Parse(f[1], CultureInfo.InvariantCulture),
                     ApiServerManifest.ServersOf(f[2].Split('\x1f', StringSplitOptions.RemoveEmptyEntries).Select(TerminalText.Sanitize)))),
             ],
-            answer.State.Units[MemberSteps.KubeletUnit].IsRunning);
+            answer.State.Units[MemberSteps.KubeletUnit].IsRunning)
+        {
+            OtherManifest = answer.Value("apiserver-copy"),
+        };
     }
 }
 

@@ -51,7 +51,7 @@ public enum EtcdFindingId
     /// <summary>The restore of a salvaged backup has stopped the controller managers and the schedulers. No command starts them.</summary>
     ControllersHeld,
 
-    /// <summary>The API server cannot list a resource type after the restore of a salvaged backup.</summary>
+    /// <summary>The API server cannot list a resource type, usually because it cannot decode or decrypt a stored value.</summary>
     ObjectsUnreadable,
 
     /// <summary>An upgrade or downgrade was paused or interrupted, or is still running.</summary>

@@ -91,6 +91,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
         return Answers.Works switch
         {
+            false when Answers.IsForbidden => [OfForbidden()],
             false => [OfProcess() ?? OfEndpoints() ?? OfConnection() ?? OfExpiry() ?? OfCertificates() ?? OfIntactPath()],
             null when Answers.HasTimedOut || !IsInUse(facts) =>
             [
@@ -193,6 +194,11 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     // An API server exits if it cannot reach etcd, so a missing process is the broken link only if nothing would start it.
     private Finding? OfProcess() => server switch
     {
+        { OtherManifest: { } copy, Manifest: not null } => Broken(
+            $"the kubelet may run {copy} instead of its manifest",
+            Starting(ShellSteps.Step(
+                $"On {host.Host}, move that file out of the folder:", $"mv -b -- {PosixShell.Word(copy)} {KubeadmNode.Folder}/",
+                "systemctl restart kubelet"))),
         { Processes: [], IsKubeletRunning: false } => Broken(
             "neither it nor the kubelet is running",
             Starting(ShellSteps.Step($"On {host.Host}, start the kubelet:", "systemctl enable --now kubelet")), ReadLog()),
@@ -265,6 +271,14 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             ["kubeadm certs renew all", .. KubeadmInstructions.RestartControlPlane]));
         return Broken($"certificates have expired ({string.Join(", ", Answers.Expired)})", renew);
     }
+
+    private Finding OfForbidden() => new(
+        ApiServerNotReady, Severity, host.Host, $"the API server answers, but admin.conf has no permissions: {Answers.Problem}",
+        Restart().If(PresentDataIsWanted, "etcd's data was replaced while the API server ran"),
+        Starting(ShellSteps.Step(
+            "On the host of kubeadm init, create it again:",
+            $"kubectl --kubeconfig {KubeadmNode.Folder}/super-admin.conf create clusterrolebinding kubeadm:cluster-admins "
+                + "--clusterrole cluster-admin --group kubeadm:cluster-admins")).If(ChangeIsUnwanted, "its role binding is missing"));
 
     private Finding OfIntactPath()
     {

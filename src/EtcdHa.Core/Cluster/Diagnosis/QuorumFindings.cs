@@ -45,7 +45,10 @@ internal static class QuorumFindings
         bool isEmpty = facts.HasQuorum && facts.Served.Count > 0 && facts.Served.Values.All(data => data.Revision <= KnownRevision.Empty);
         bool canConfirm = facts is { HasQuorum: true, IsSplit: false, Topology.IsMemberListGuessed: true }
             && !facts.ListVerdict.Is(MemberListDoubt.StartedAlone);
-        IEnumerable<Proposal> alone = canConfirm ? [.. isEmpty ? RestoreAdvice.Of(facts) : [], facts.Commands.ConfirmMemberList()] : [];
+        Proposal confirm = facts.Commands.Refresh().Helps
+            ? facts.Commands.ConfirmMemberList()
+            : Proposals.Manual("Import the cluster again into a new folder. It now has a quorum, and can report its members.");
+        IEnumerable<Proposal> alone = canConfirm ? [.. isEmpty ? RestoreAdvice.Of(facts) : [], confirm] : [];
 
         // Unless these members serve their data, the other nodes may have it.
         yield return new Finding(

@@ -95,9 +95,12 @@ internal static class RecentLogFindings
 
     private static IEnumerable<Finding> OfCertificates(ClusterFacts facts)
     {
+        // A rolling restart after a renewal by hand leaves errors until its last member has started.
+        TimeSpan current = AllLogs(facts).SelectMany(log => log.Of(LogEventKind.Start).Select(start => start.Age).Append(log.Undisturbed))
+            .DefaultIfEmpty().Min();
         var sources = from one in Logs(facts)
                       from error in one.Log.Of(LogEventKind.CertificateError)
-                      where error.Age < Undisturbed(facts)
+                      where error.Age < current
                       orderby error.Age
                       group error by MemberUrl.IsLocalHost(error.Value) ? one.Member.Address : error.Value;
         foreach (IGrouping<string, LogEvent> errors in sources.Where(same => same.Count() >= Repeated))

@@ -361,9 +361,10 @@ internal static class RestoreAdvice
                 $"{writes}, and the data of all sides, which is renamed", DataIsUnwanted, "no side has the correct data");
         }
 
+        string kept = facts.Topology.ManagedBy == EtcdManager.Systemd ? "renamed" : "saved as a snapshot";
         return facts.HasQuorum
             ? restore.Discarding(
-                $"{writes}, and the data that the cluster serves now, which is saved as a snapshot", EarlierDataIsWanted,
+                $"{writes}, and the data that the cluster serves now, which is {kept}", EarlierDataIsWanted,
                 facts.Commands.DataIsWrong)
             : restore.Discarding(writes, NoNewerCopyExists, "you have no newer copy than those that the status lists");
     }

@@ -35,8 +35,11 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     /// <summary>Null if the API server was not queried, because the host has none, or because its members are not healthy.</summary>
     public ApiServerAnswers? Answers { get; init; }
 
-    /// <summary>Read only while the host's controllers are held; null if that has failed.</summary>
+    /// <summary>Read only while the host's controllers are held, or for <see cref="FailingTypes"/>.</summary>
     public ListedObjects? Objects { get; init; }
+
+    /// <summary>The resource types that the API server has recently failed to list, according to its log.</summary>
+    public IReadOnlyList<string> FailingTypes { get; init; } = [];
 
     /// <summary>Whether only etcd's data names this host.</summary>
     public bool IsClaimed => !IsListed && Member is null;
@@ -44,9 +47,14 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     public bool IsAmong(IEnumerable<string>? addresses) => addresses?.Intersect(Addresses).Any() == true;
 }
 
-/// <summary>What an API server shows of the objects from a salvaged backup.</summary>
+/// <summary>Whether an API server can read the stored objects.</summary>
 internal sealed record ListedObjects
 {
+    /// <summary>The search ends at this many failures, because they then have a common cause, such as a wrong encryption key.</summary>
+    public const int Many = 5;
+
+    public bool HasMany => Unreadable.Count >= Many;
+
     /// <summary>The number of volumes whose reclaim policy is not Retain; null if they could not be listed.</summary>
     public int? VolumesAtRisk { get; init; }
 
@@ -77,6 +85,8 @@ internal sealed record ApiServerAnswers(IReadOnlyList<ApiServerEndpoint> Endpoin
     public string Problem { get; init; } = "";
 
     public bool HasTimedOut { get; init; }
+
+    public bool IsForbidden { get; init; }
 
     /// <summary>Why a request through the server in admin.conf, usually a load balancer, failed; null if it did not.</summary>
     public string? EndpointError { get; init; }

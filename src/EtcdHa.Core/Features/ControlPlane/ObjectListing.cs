@@ -2,6 +2,7 @@ using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 
@@ -14,24 +15,40 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <param name="keys">The keys that etcd has.</param>
 internal sealed class ObjectListing(HostSession session, ApiServerManifest? manifest, KeyReader keys)
 {
-    // More than a few unreadable values have a common cause, such as a missing encryption key.
-    private const int MaxUnreadable = 5;
     private const int MaxNames = 200;
 
     private const string DecodingErrors = "proto:|protobuf|unexpected EOF|json|yaml|decod|invalid character|PKCS7|padding|block size|"
-        + "authentication failed|output array|stored data";
+        + "authentication failed|output array|stored data|illegal base64";
 
+    /// <summary>Finds the types whose caches the API server cannot fill. It logs that every second, but stays ready.</summary>
+    public static HostQuery<string[]> FailingTypesQuery { get; } = new(
+        """
+        set -- /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log
+        [ ! -f "$1" ] || tail -q -n 30 -- "$@" |
+            sed -n -e '/rpc error/d; /etcdserver/d; /context /d' \
+                -e 's/.*cacher (\([a-z][a-z0-9.-]*\)): unexpected ListAndWatch error: failed to list.*/failing-type|\1/p'
+        """.ReplaceLineEndings("\n"),
+        answer => [.. answer.Values("failing-type").Distinct()]);
+
+    /// <summary>Checks the volumes and all types. After a timeout, returns what it has read.</summary>
     public async Task<ListedObjects> ReadAsync(CancellationToken cancellationToken)
     {
         const string Policies = """--output=jsonpath={range .items[*]}{.spec.persistentVolumeReclaimPolicy}{"\n"}{end}""";
         (Outcome outcome, string[] policies) = await RunAsync(["get", ObjectKey.Volumes, Policies], cancellationToken);
         ListedObjects listed = new() { VolumesAtRisk = outcome == Outcome.Success ? policies.Count(policy => policy != "Retain") : null };
 
+        return await FactLimits.OrAsync(ReadAllAsync(), _ => listed) with { VolumesAtRisk = listed.VolumesAtRisk };
+
         // The discovery also fails if an extension API server is down, but then still has the other types.
-        string[] types = (await RunAsync(["api-resources", "--verbs=list", "--output=name"], cancellationToken)).Lines;
-        if (types.Length == 0)
+        async Task<ListedObjects> ReadAllAsync() => await ReadAsync(
+            (await RunAsync(["api-resources", "--verbs=list", "--output=name"], cancellationToken)).Lines, cancellationToken);
+    }
+
+    public async Task<ListedObjects> ReadAsync(IReadOnlyList<string> types, CancellationToken cancellationToken)
+    {
+        if (types.Count == 0)
         {
-            return listed;
+            return new();
         }
 
         List<(string Type, Outcome)> failing = await FailingAsync(
@@ -42,7 +59,7 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
             unreadable.AddRange(await UnreadableAsync(type, cancellationToken));
         }
 
-        return listed with { UnlistableTypes = [.. failing.Select(one => TerminalText.Line(one.Type))], Unreadable = [.. unreadable.Distinct()] };
+        return new() { UnlistableTypes = [.. failing.Select(one => TerminalText.Line(one.Type))], Unreadable = [.. unreadable.Distinct()] };
     }
 
     private async Task<List<ObjectKey>> UnreadableAsync(string type, CancellationToken cancellationToken)
@@ -54,7 +71,7 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
         string storedType = stored.Exists(key => key.ResourceType == type) ? type : type.Split('.')[0];
         List<ObjectKey> unreadable = [];
         foreach (ObjectKey[] some in stored.Where(key => key.ResourceType == storedType).GroupBy(key => key.Namespace)
-            .SelectMany(same => same.Chunk(MaxNames)).TakeWhile(_ => unreadable.Count < MaxUnreadable))
+            .SelectMany(same => same.Chunk(MaxNames)).TakeWhile(_ => unreadable.Count < ListedObjects.Many))
         {
             List<(ObjectKey Key, Outcome Outcome)> failing = await FailingAsync(
                 some, part => ["--ignore-not-found", $"--namespace={some[0].Namespace}", "--", type, .. part.Select(key => key.Name)],
@@ -78,7 +95,7 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
     {
         List<(T, Outcome)> failing = [];
         Stack<T[]> open = new([items]);
-        while (failing.Count < MaxUnreadable && open.TryPop(out T[]? part))
+        while (failing.Count < ListedObjects.Many && open.TryPop(out T[]? part))
         {
             Outcome outcome = (await RunAsync(["get", "--output=jsonpath={.kind}", .. arguments(part)], cancellationToken)).Outcome;
             if (outcome != Outcome.Success && part is [var only])

@@ -115,6 +115,7 @@ internal sealed class ApiServerProbe(
             Works = works,
             Problem = problem,
             HasTimedOut = requests?.HasTimedOut == true,
+            IsForbidden = requests?.IsForbidden == true && isReady != false,
             EndpointError = requests?.EndpointError,
             CacheRevision = hasLeasesElsewhere ? null : requests?.CacheRevision,
             Configuration = requests?.Configuration,

@@ -25,6 +25,8 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
 
     public bool HasTimedOut => Error?.Split(["Timeout", "timeout", "deadline exceeded"], StringSplitOptions.None).Length > 1;
 
+    public bool IsForbidden => Error?.StartsWith("Error from server (Forbidden)", StringComparison.Ordinal) == true;
+
     /// <summary>Whether kubectl, admin.conf or a certificate has failed, rather than the API server.</summary>
     public bool IsClientError => Error?.StartsWith("Error from server", StringComparison.Ordinal) == false;
 

@@ -109,13 +109,14 @@ internal sealed class ControlPlaneReader(
     private async Task<ListedObjects?> ListAsync(
         ClusterFacts facts, ControlPlaneCheck host, HostSession session, CancellationToken cancellationToken)
     {
-        if (!host.Stopped.Contains(StoppedControlPlane.Held) || facts is not { HasQuorum: true, View.Endpoint: { } member })
+        bool isHeld = host.Stopped.Contains(StoppedControlPlane.Held);
+        if (host.ApiServer is not { Processes: [_, ..] } server || facts is not { HasQuorum: true, View.Endpoint: { } member })
         {
             return null;
         }
 
-        return await new ObjectListing(session, host.ApiServer?.Manifest, new MemberKeys(etcd, topology, member).ReadAsync)
-            .ReadAsync(cancellationToken);
+        ObjectListing listing = new(session, server.Manifest, new MemberKeys(etcd, topology, member).ReadAsync);
+        return await (isHeld ? listing.ReadAsync(cancellationToken) : listing.ReadAsync(host.FailingTypes, cancellationToken));
     }
 
     private async Task<ControlPlaneCheck> WithFilesAsync(ControlPlaneCheck host, HostSession session, CancellationToken cancellationToken)
@@ -123,7 +124,11 @@ internal sealed class ControlPlaneReader(
         HostCertificates files = new(
             new(clock.GetUtcNow(), CertificateReview.ExpiryWarningPeriod), HostCertificates.TemplateFor(session, topology, member: null));
         (ObservedCertificates seen, HostAnswer answer) = await files.OfApiServerAsync(
-            session, [OperationRecord.Query, AddressCheck.Addresses, LastIntervention.Query, .. Groups.Select(g => g.IsStoppedQuery)],
+            session,
+            [
+                OperationRecord.Query, AddressCheck.Addresses, LastIntervention.Query, ObjectListing.FailingTypesQuery,
+                .. Groups.Select(group => group.IsStoppedQuery),
+            ],
             cancellationToken);
         HostApiServer server = answer.Of(HostApiServer.Query);
         string?[] addresses =
@@ -138,6 +143,7 @@ internal sealed class ControlPlaneReader(
             Ca = new(seen.CaPem, default),
             ApiServer = server,
             Addresses = [.. addresses.OfType<string>().Distinct()],
+            FailingTypes = answer.Of(ObjectListing.FailingTypesQuery),
             IntervenedAt = answer.Of(LastIntervention.Query),
             Stopped = [.. Groups.Where(group => answer.Of(group.IsStoppedQuery))],
             ObjectRestore = answer.Of(OperationRecord.Query).OfType<ObjectRestoreRecord>().FirstOrDefault(),

@@ -65,6 +65,12 @@ internal static class KubernetesCases
             Certificates = [Client(EtcdCertificateState.WrongCa, "signed by another CA")],
         }),
 
+        ["kubernetes: a backup of the manifest is in its folder"]
+            = () => With(Idle, Host(Exited with { OtherManifest = HostApiServer.Path + ".bak" }, Down)),
+        ["kubernetes: the administrator has no permissions"]
+            = () => With(Used, Host(Running, Down with { IsForbidden = true, Problem = "Error from server (Forbidden)" })),
+        ["healthy: rejected certificates before a restart"] = () => Logging([.. Rejections("10.0.0.7"), new(LogEventKind.Start, default)]),
+
         ["hold: volumes are not retained"] = () => Held(new() { VolumesAtRisk = 2, UnlistableTypes = [] }),
         ["hold: all volumes are retained"] = () => Held(new() { VolumesAtRisk = 0, UnlistableTypes = [] }),
         ["hold: the API server is down"] = () => Held(new(), Down),

@@ -65,6 +65,26 @@ public sealed class ExternalOutageTests
         KubernetesOperator.RequireOk(owner);
     }
 
+    [LabFact]
+    public void Kubectl_works_again_after_an_undecodable_value_and_a_second_manifest()
+    {
+        using var lab = RealLab.Start();
+        using OperatorFolder owner = Build(lab, _controlPlane);
+        _controlPlane.KubeadmInit(Configuration(owner));
+        KubernetesOperator rescuer = new(lab.Folder, _controlPlane) { Answers = EtcdActionCondition.DataIsUnwanted };
+
+        _member.Root($"""
+            pki=/etc/kubernetes/pki/etcd
+            nsenter -t "$(pgrep -x etcd)" -m -r /usr/local/bin/etcdctl --cacert $pki/ca.crt --cert $pki/peer.crt --key $pki/peer.key \
+                --endpoints https://{_member.Address}:2379 put /registry/configmaps/default/bad garbage
+            sleep 3
+            """);
+        Assert.Equal([ObjectsUnreadable], rescuer.Rescue());
+
+        _controlPlane.Root($"sed s/:2379/:9/ {ApiServer.Manifest} > {ApiServer.Manifest}.bak; systemctl restart kubelet; {KillApiServer}");
+        Assert.Equal([ApiServerNotReady], rescuer.Rescue());
+    }
+
     // kubernetes/kubeadm#2612.
     [LabFact]
     public void The_drop_in_of_the_guide_is_named_after_kubeadm_init_on_an_etcd_host()
