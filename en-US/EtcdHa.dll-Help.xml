@@ -21654,7 +21654,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExcludeKey</maml:name>
           <maml:description>
-            <maml:para>The keys to leave out, such as /registry/namespaces/shop. The wildcards * and ? are allowed. Each must match a key.</maml:para>
+            <maml:para>The keys to leave out, such as /registry/namespaces/shop. * and ? are wildcards. Each must match a key.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21751,7 +21751,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>ExcludeKey</maml:name>
           <maml:description>
-            <maml:para>The keys to leave out, such as /registry/namespaces/shop. The wildcards * and ? are allowed. Each must match a key.</maml:para>
+            <maml:para>The keys to leave out, such as /registry/namespaces/shop. * and ? are wildcards. Each must match a key.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21884,7 +21884,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>ExcludeKey</maml:name>
         <maml:description>
-          <maml:para>The keys to leave out, such as /registry/namespaces/shop. The wildcards * and ? are allowed. Each must match a key.</maml:para>
+          <maml:para>The keys to leave out, such as /registry/namespaces/shop. * and ? are wildcards. Each must match a key.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -21991,7 +21991,7 @@
     <command:examples>
       <command:example>
         <maml:title>---------- Example 1: Salvage the database of a member ----------</maml:title>
-        <dev:code>$salvage = Repair-EtcdDatabase ./etcd.yaml ./backups -Member infra0 $salvage.Findings</dev:code>
+        <dev:code>Repair-EtcdDatabase ./etcd.yaml ./backups -Member infra0</dev:code>
         <dev:remarks>
           <maml:para>Downloads the database and the write-ahead log, writes a backup, and lists the keys that are lost or in doubt.</maml:para>
           <maml:para></maml:para>

@@ -82,6 +82,9 @@ internal sealed class StoppedControlPlane
         + $"[ ! -e $to ] || to={UnixPath.Parent(Folder)}/${{file##*/}}.$(date +%s); "
         + $"[ ! -e $file ] || mv $file $to; done; rmdir {Folder} 2>/dev/null || :";
 
+    /// <summary>The script with which an operator stops the components.</summary>
+    public string ManualStop => $"mkdir -p {Folder} && cd {Running} && mv -b {string.Join(".yaml ", _components)}.yaml {Folder}";
+
     private string Names => string.Join(' ', _components);
 
     private string Begin => MoveAsideScript.Functions + MoveAsideScript.EndProcesses

@@ -6,7 +6,7 @@ public enum EtcdSalvageState
     /// <summary>The key is not in the salvaged backup, although the database or its log shows that it existed.</summary>
     Lost,
 
-    /// <summary>The namespace, definition, claim or volume is in the backup, and its deletion had begun. kubectl cannot undo that.</summary>
+    /// <summary>The namespace, definition, claim or volume is in the backup, and its deletion had begun.</summary>
     BeingDeleted,
 
     /// <summary>The key is in the backup, but may have been deleted.</summary>

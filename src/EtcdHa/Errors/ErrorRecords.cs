@@ -36,6 +36,8 @@ internal static class ErrorRecords
             [EtcdError.RetentionPolicyRequired] = ErrorCategory.InvalidArgument,
             [EtcdError.SnapshotAuthEnabled] = ErrorCategory.PermissionDenied,
             [EtcdError.SnapshotInvalid] = ErrorCategory.InvalidData,
+            [EtcdError.NothingToSalvage] = ErrorCategory.InvalidData,
+            [EtcdError.ExcludedKeyNotFound] = ErrorCategory.ObjectNotFound,
             [EtcdError.SnapshotDecryptionFailed] = ErrorCategory.InvalidData,
             [EtcdError.StagedEditUnsupported] = ErrorCategory.InvalidData,
             [EtcdError.StagedFileEdited] = ErrorCategory.InvalidData,

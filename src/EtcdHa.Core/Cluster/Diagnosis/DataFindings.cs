@@ -42,7 +42,7 @@ internal static class DataFindings
                 RestoreAdvice.Of(facts).Prepend(keep).OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep);
             string evidence = facts.Break?.Evidence ?? (isAlone
                 ? $"{facts.View.Endpoint} is its only member, although it has never removed one, and no other reachable node has data"
-                : $"{facts.CopyAhead} has a higher revision");
+                : $"{facts.CopyAhead} {(facts.CopyAhead?.Damaged is { Revision: null } ? "is damaged" : "has a higher revision")}");
             yield return new Finding(
                 ClusterDataLost, Critical, null,
                 $"the cluster may have lost data: {evidence}. It now has {facts.PresentData}{ExpiryWarning(facts)}",

@@ -35,7 +35,8 @@ internal static class HoldFindings
         if (objects.Unreadable.Count == 0)
         {
             yield return new(
-                ObjectsUnreadable, host.Stopped.Contains(Pods) ? Info : Warning, host.Host, $"{objects.Problem}, but no damaged value was found",
+                ObjectsUnreadable, host.Stopped.Contains(Pods) ? Info : Warning, host.Host,
+                $"{objects.Problem}, but no damaged value was found",
                 Proposals.Manual("Run kubectl get for that type to see the error. Check the encryption keys and conversion webhooks."));
             yield break;
         }
@@ -58,7 +59,7 @@ internal static class HoldFindings
         }
 
         ControlPlaneCheck[] free = [.. facts.OwnControlPlane.Where(host => host.ApiServer?.Exists == true).Except(held)];
-        string evidence = $"{Pods} are stopped on {Names(held)} since the restore of a salvaged backup"
+        string evidence = $"{Pods} are stopped on {Names(held)} for the restore of a salvaged backup"
             + (free.Length > 0 ? $", but not on {Names(free)}" : ", so Kubernetes creates no Pods");
         ControlPlaneCheck host = Listing(held) ?? held[0];
         Proposal retain = Proposals.Manual(ShellSteps.Step(
@@ -68,15 +69,18 @@ internal static class HoldFindings
                 + "-p \"spec: {persistentVolumeReclaimPolicy: Retain}\"")));
         Proposal fill = Proposals.Manual("Bring back the missing claims, owners and other objects with Compare-EtcdSnapshot and "
             + "Restore-EtcdObject. That does not start the controllers.").If(EarlierDataIsWanted, "you have an older backup");
+        Proposal stop = Proposals.Manual(ShellSteps.Step($"On {Names(free)}, stop them too:", ShellSteps.Shell(Pods.ManualStop)))
+            .If(ChangeIsUnwanted, "you have not ended the hold there").When(free.Length > 0);
         Proposal[] protecting = [retain.When(host.Objects?.VolumesAtRisk != 0), fill];
         string? outage = facts.HasQuorum && !UnfinishedRule.IsRestoring(facts) ? null : "etcd must serve the restored data first";
         Proposal end = End(facts, held) with { Blocker = outage ?? WhyNotYet(facts, host) };
-        return [new(ControllersHeld, Critical, null, evidence, [.. protecting.Select(step => step with { Blocker = outage }), end])];
+        return [new(ControllersHeld, Critical, null, evidence, [stop, .. protecting.Select(step => step with { Blocker = outage }), end])];
     }
 
     private static string Names(IEnumerable<ControlPlaneCheck> hosts) => string.Join(", ", hosts.Select(host => host.Host));
 
-    private static IEnumerable<ControlPlaneCheck> Held(ClusterFacts facts) => facts.OwnControlPlane.Where(host => host.Stopped.Contains(Pods));
+    private static IEnumerable<ControlPlaneCheck> Held(ClusterFacts facts)
+        => facts.OwnControlPlane.Where(host => host.Stopped.Contains(Pods));
 
     private static ControlPlaneCheck? Listing(IEnumerable<ControlPlaneCheck> hosts)
         => hosts.Where(host => host.Objects?.UnlistableTypes is not null).MinBy(host => host.Objects!.Unreadable.Count);
@@ -96,13 +100,14 @@ internal static class HoldFindings
         Proposal end = Proposals.Manual(ShellSteps.Step($"End the hold. On {Names(held)}, run:", ShellSteps.Shell(Pods.ManualStart)));
         if (Recording(facts) is [_, ..] members)
         {
-            end = end.Noting(ShellSteps.Step($"Then, on {Proposals.Names(members)}:", OperationRecord.EndScript(OperationKind.ControllerHold)));
+            end = end.Noting(
+                ShellSteps.Step($"Then, on {Proposals.Names(members)}:", OperationRecord.EndScript(OperationKind.ControllerHold)));
         }
 
         end = end with { Sequel = "Then restart the kubelet on every worker node, and the Pods of operators. They cache the old data." };
         return end.Discarding(
             "the objects whose owners are missing, and those in namespaces that were being deleted", ObjectsAreReviewed,
-            "all volumes are retained, and you have reviewed the objects that the restore named as at risk");
+            "all volumes are retained, and you have reviewed the objects that the restore names as at risk, also with -Rollback -WhatIf");
     }
 
     private static EtcdMember[] Recording(ClusterFacts facts)

@@ -85,9 +85,14 @@ internal static class RestoreAdvice
             : $"Restore the cluster from {copy}.";
         if (copy.Integrity == EtcdDataCopyIntegrity.Salvaged)
         {
-            description += facts.Topology.ManagedBy == EtcdManager.Systemd
-                ? " First stop all controller managers and schedulers. Keep them stopped as about_EtcdHa_DamagedDatabase describes."
-                : " The controller managers and the schedulers then stay stopped until you start them.";
+            description += facts.Topology switch
+            {
+                { ManagedBy: EtcdManager.Systemd }
+                    => " First stop all controller managers and schedulers. Keep them stopped as about_EtcdHa_DamagedDatabase describes.",
+                { ControlPlane: null, ManagedBy: EtcdManager.EtcdHa }
+                    => " First list all control plane hosts under controlPlane in the topology file, so that it can stop the controllers.",
+                _ => " The controller managers and the schedulers then stay stopped until you start them.",
+            };
         }
 
         return Question(facts, copy, facts.Commands.Restore(description, OnRemainingHosts(facts, source), replacesRunning));

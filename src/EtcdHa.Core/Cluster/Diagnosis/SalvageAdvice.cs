@@ -37,7 +37,9 @@ internal static class SalvageAdvice
             .OrderByDescending(copy => (copy.Revision ?? long.MaxValue, copy.Damaged is null)))
         {
             Proposal step = RestoreAdvice.Use(facts, copy);
-            yield return intact is null ? step : step.If(EtcdActionCondition.IntactCopyIsTooOld, $"{intact}{Age(facts, intact)} is too old");
+            yield return intact is null
+                ? step
+                : step.If(EtcdActionCondition.IntactCopyIsTooOld, $"{intact}{Age(facts, intact)} is too old");
         }
 
         static bool IsDamagedFile(DataCopy copy) => copy is { Damaged: not null, Host: null };
@@ -82,7 +84,7 @@ internal static class SalvageAdvice
         // The folder can also have the salvage of an earlier outage.
         return IsOfCluster(facts, salvaged) && (damaged.Damaged!.Revision is { } revision
             ? salvaged.Revision == revision
-            : !isOwnData || backup.ClusterId == facts.HostOf(damaged.Host!)?.ClusterId);
+            : facts.Now - backup.Time < TimeSpan.FromDays(1) && !facts.IsRestoredSince(backup.ClusterId ?? ""));
     }
 
     private static string Age(ClusterFacts facts, DataCopy copy) => (facts.Now - copy.Time) switch

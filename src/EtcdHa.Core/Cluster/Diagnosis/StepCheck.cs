@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
@@ -32,6 +33,13 @@ internal static class StepCheck
 
         if (!ManagerRule.Allows(facts.Topology, request))
         {
+            // kubeadm writes all manifests of a node that it joins or upgrades.
+            bool isHeld = facts.OwnControlPlane.Any(host => host.Stopped.Contains(StoppedControlPlane.Held));
+            if (isHeld && request is MembershipRequest or { Operation: ClusterOperation.Upgrade or ClusterOperation.Install })
+            {
+                return [step.Blocked("the hold of the controllers must end first")];
+            }
+
             // An operator who asks for a membership change gets the tool's commands. Advice also needs the change to be possible now.
             EtcdHaException? danger = SafetyRules.OfOtherTool(facts, request) ?? (request as MembershipRequest)?.OwnRefusal(facts);
             return danger is null ? [step.ByHand(ManagerRule.Instructions(facts, request))] : Refused(facts, step, danger);

@@ -30,14 +30,8 @@ internal sealed record KubernetesUse(
 
     public IEnumerable<string> Addresses => Leases.Union(Pods).Union(Endpoints);
 
-    /// <summary>Returns the control plane hosts that an object in a snapshot names.</summary>
-    public static string[] HostsIn(StoredObject item) => item.Key switch
-    {
-        { ResourceType: "endpoints", FullName: "default/kubernetes" } => AddressesIn([item.Entry], OfEndpoints),
-        { ResourceType: "pods", Namespace: "kube-system" } when item.Key.Name.StartsWith("kube-controller-manager-", StringComparison.Ordinal)
-            => AddressesIn([item.Entry], OfPod),
-        _ => [],
-    };
+    /// <summary>Returns the address of a Pod's host, or the addresses in an Endpoints object.</summary>
+    public static string[] HostsIn(StoredObject item) => AddressesIn([item.Entry], item.Key.ResourceType == "pods" ? OfPod : OfEndpoints);
 
     private static IEnumerable<ObjectField> OfPod(ObjectField pod) => [pod["status", 3]["hostIP", 5]];
 

@@ -37,7 +37,7 @@ internal sealed partial record ClusterFacts
     /// from before EtcdHa's first change.
     /// </summary>
     public DataCopy? CopyAhead => !IsUnmarked || ListVerdict.Is(MemberListDoubt.Disputed) ? null : Copies
-        .Where(copy => copy.Revision > UidKeys.Values.Max(key => key.Revision))
+        .Where(copy => copy.Revision > UidKeys.Values.Max(key => key.Revision) || copy.Damaged is { Revision: null })
         .Where(copy => copy is { IsReadable: true, Snapshot.Backup: null } or { Damaged: not null, Kind: EtcdDataCopyKind.Directory })
         .Where(copy => SharesMember(copy) && !OtherDatabase.IsLeftOnPurpose(copy.Path))
         .Where(copy => copy.Owner == Ownership.Ours
@@ -163,7 +163,7 @@ internal sealed partial record ClusterFacts
         bool isOwn = HasOwnData(host) && !IsForeign(member);
         VerifiedDatabase? verified = host.VerifiedOwn(Topology)
             ?? (EtcdLog.ReportsDatabaseDamage(host.Log) ? new("etcd cannot open it") : null);
-        return WithDamage(verified, copy with
+        return WithDamage(verified, isOwn ? TimelineOf(host) : null, copy with
         {
             Known = isOwn || known is null ? known : known with { Timeline = null },
             Index = host.Position?.Index,
@@ -185,11 +185,12 @@ internal sealed partial record ClusterFacts
     }
 
     // The revision at the end of a damaged tree may be that of a stale page.
-    private static DataCopy WithDamage(VerifiedDatabase? verified, DataCopy copy) => verified?.Damage is null ? copy : copy with
+    private static DataCopy WithDamage(VerifiedDatabase? verified, Timeline? timeline, DataCopy copy)
+        => verified?.Damage is null ? copy : copy with
     {
         Damaged = verified,
         Integrity = EtcdDataCopyIntegrity.Damaged,
-        Known = verified.Revision is { } revision ? new(revision, copy.Path, copy.Known?.Timeline) : copy.Known,
+        Known = verified.Revision is { } revision ? new(revision, copy.Path, timeline) : copy.Known,
         Problem = verified.Revision <= KnownRevision.Empty ? "it has no key that could be salvaged" : copy.Problem,
     };
 
@@ -263,7 +264,7 @@ internal sealed partial record ClusterFacts
         {
             string problem = database.WasRead ? "it cannot be read" : "it was not read. To verify it, use Copy-EtcdBackup -Source";
             DataCopy unread = new(EtcdDataCopyKind.Directory, host.Member, database.Path);
-            return verified?.Damage is null ? unread with { Problem = problem } : WithDamage(verified, unread);
+            return verified?.Damage is null ? unread with { Problem = problem } : WithDamage(verified, timeline: null, unread);
         }
 
         // With the default token, an earlier cluster on the same host had the same ID, so that ID alone places nothing.
@@ -271,6 +272,6 @@ internal sealed partial record ClusterFacts
         Timeline? timeline = database.ClusterId is { } id ? History.Tree.OnlyOneWith(id) : null;
         bool isPlaced = timeline is not null && (copy.Owner == Ownership.Ours || IsRestoredSince(timeline.ClusterId));
         KnownRevision known = copy.Known! with { Timeline = isPlaced ? timeline : copy.Known.Timeline, HasUidKey = null };
-        return WithDamage(verified, copy with { Known = known });
+        return WithDamage(verified, known.Timeline, copy with { Known = known });
     }
 }

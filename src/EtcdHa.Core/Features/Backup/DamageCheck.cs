@@ -43,15 +43,16 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
     {
         bool isNeeded = !facts.HasQuorum || facts.NeedsRollback;
         bool isDown = host.IsDamaged || (host.Etcd.Own.Count == 0 && facts.Causes.Stopping(host.Member) is null);
-        bool checksOwn = isNeeded && isDown && host is { Data.DatabaseSize: not null, Etcd.ReadFailure: null } && !facts.IsForeign(host.Member);
+        bool hasOwn = host is { Data.DatabaseSize: not null, Etcd.ReadFailure: null } && !facts.IsForeign(host.Member);
         string own = HostDatabase.PathOf(facts.Topology);
         IEnumerable<string> others = host.OtherDatabases
             .Where(other => other.WasRead && (other.Content is null || (isNeeded && !OtherDatabase.IsLeftOnPurpose(other.Path))))
             .Select(other => other.Path);
         Dictionary<string, VerifiedDatabase> verified = [];
-        foreach (string path in (checksOwn ? others.Prepend(own) : others).Distinct())
+        foreach (string path in (isNeeded && isDown && hasOwn ? others.Prepend(own) : others).Distinct())
         {
-            if (await FactLimits.OrAsync(VerifyAsync(host, path, path == own && host.IsDamaged, cancellationToken), _ => null) is { } result)
+            bool hasEtcdFailed = path == own && host.IsDamaged && !EtcdLog.ReportsLogDamage(host.Log);
+            if (await FactLimits.OrAsync(VerifyAsync(host, path, hasEtcdFailed, cancellationToken), _ => null) is { } result)
             {
                 verified[path] = result;
             }
@@ -60,7 +61,8 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         return verified.Count == 0 ? host : host with { Verified = verified };
     }
 
-    private async Task<VerifiedDatabase?> VerifyAsync(InspectedHost host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
+    private async Task<VerifiedDatabase?> VerifyAsync(
+        InspectedHost host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
     {
         RemoteFile file = await RemoteFile.OpenAsync(await hosts.OpenAsync(host.Member, cancellationToken), path, cancellationToken);
         string? damage = await HostDatabase.DamageAsync(hosts, host.Member, path, cancellationToken);
@@ -70,7 +72,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         async Task<VerifiedDatabase?> ReadAllAsync()
         {
             await using FileStream copy = await OpenSnapshot.DownloadAsync(file, Path.GetTempPath(), cancellationToken);
-            return Verify(copy, hasEtcdFailed && !EtcdLog.ReportsLogDamage(host.Log), cancellationToken);
+            return Verify(copy, hasEtcdFailed, cancellationToken);
         }
     }
 }

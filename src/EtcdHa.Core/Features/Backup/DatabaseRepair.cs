@@ -53,7 +53,7 @@ internal sealed class DatabaseRepair(string path, Action<string> progress, TimeP
         BackupHostFiles found = await inspector.ObserveHostsAsync(cancellationToken);
         return await WriteAsync(files, name, found, Describe, cancellationToken);
 
-        // With the default token, data that was moved aside may be from an earlier cluster with the same ID. Only its own key identifies it.
+        // With the default token, data that was moved aside may be from an earlier cluster with the same ID. Only its key identifies it.
         EtcdBackup Describe(EtcdSnapshot snapshot)
         {
             string? id = files.ClusterId;
@@ -61,7 +61,8 @@ internal sealed class DatabaseRepair(string path, Action<string> progress, TimeP
             if (isOwn && id is not null && id == topology.ClusterId)
             {
                 ClusterRecord[] records = [.. found.Answers.SelectMany(host => host.Item2.Of(ClusterRecord.Query))];
-                uid = ClusterIdentity.ChooseUid(topology, id, new PlacedCertificate(found.Ca ?? "", default).Document?.Sha256, records, [uid]);
+                string? ca = new PlacedCertificate(found.Ca ?? "", default).Document?.Sha256;
+                uid = ClusterIdentity.ChooseUid(topology, id, ca, records, [uid]);
             }
 
             ClusterHistory history = ClusterRecorder.HistoryOf(context, new(uid), ClusterView.NotQueried(topology, ""), [.. found.Answers]);
@@ -74,7 +75,8 @@ internal sealed class DatabaseRepair(string path, Action<string> progress, TimeP
     }
 
     private async Task<EtcdDatabaseRepair> WriteAsync(
-        SalvageSource files, string name, BackupHostFiles found, Func<EtcdSnapshot, EtcdBackup> describe, CancellationToken cancellationToken)
+        SalvageSource files, string name, BackupHostFiles found, Func<EtcdSnapshot, EtcdBackup> describe,
+        CancellationToken cancellationToken)
     {
         if (BackupWriter.IsFile(path))
         {

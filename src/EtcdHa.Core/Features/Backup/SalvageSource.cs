@@ -26,9 +26,8 @@ internal sealed class SalvageSource : IDisposable
     public IEnumerable<Stream> Logs => _files.Skip(1);
 
     /// <summary>Null without a readable log.</summary>
-    public string? ClusterId
-        => Logs.Select(log => WalMetadata.Read(new FileWindow(log, 0).Read(0, WalMetadata.HeadLength))).LastOrDefault(ids => ids is not null)
-            is { } found ? EtcdIds.Hex(found.ClusterId) : null;
+    public string? ClusterId => Logs.Select(log => WalMetadata.Read(new FileWindow(log, 0).Read(0, WalMetadata.HeadLength)))
+        .OfType<WalMetadata>().Select(ids => EtcdIds.Hex(ids.ClusterId)).LastOrDefault();
 
     /// <summary>Returns the places of the database below a data directory, its folder <c>member</c>, or the file itself.</summary>
     public static string[] DatabasesAt(string path) => [path, $"{path}/member/snap/db", $"{path}/snap/db", $"{path}/db"];
@@ -90,7 +89,8 @@ internal sealed class SalvageSource : IDisposable
         async Task AddAsync(string file)
         {
             context.Events.Progress(member, $"Downloading {TerminalText.Line(file)}");
-            _files.Add(await OpenSnapshot.DownloadAsync(await RemoteFile.OpenAsync(session, file, cancellationToken), folder, cancellationToken));
+            RemoteFile source = await RemoteFile.OpenAsync(session, file, cancellationToken);
+            _files.Add(await OpenSnapshot.DownloadAsync(source, folder, cancellationToken));
         }
     }
 
@@ -107,7 +107,8 @@ internal sealed class SalvageSource : IDisposable
         for database in {{PosixShell.Join(DatabasesAt(path))}}; do
             [ -f "$database" ] || continue
             case $database in
-                {{PosixShell.Quote(HostDatabase.PathOf(topology))}}) logs={{PosixShell.Quote(MemberSteps.WalDirectory(topology, member))}} ;;
+                {{PosixShell.Quote(HostDatabase.PathOf(topology))}})
+                    logs={{PosixShell.Quote(MemberSteps.WalDirectory(topology, member))}} ;;
                 *) logs=${database%/snap/db}/wal ;;
             esac
             for file in "$database" "$logs"/*.wal; do [ ! -f "$file" ] || printf 'salvage-file|%s\n' "$file"; done

@@ -16,7 +16,8 @@ internal static class SalvageText
             $"Salvaged {BackupFindings.Describe(snapshot, null)} from {repair.Backup.Source}, "
                 + (repair.IsTreeIntact ? "through the database's own tree." : "by a scan of all pages."),
             $"Backup: {repair.Path}",
-            $"Members: {snapshot.Members.Count}. Leases: {snapshot.Leases}. Authentication: {(snapshot.IsAuthEnabled == true ? "on" : "off")}.",
+            $"Members: {snapshot.Members.Count}. Leases: {snapshot.Leases}. "
+                + $"Authentication: {(snapshot.IsAuthEnabled == true ? "on" : "off")}.",
             $"Types: {string.Join(", ", repair.Types)}.",
             .. repair.Findings.GroupBy(finding => finding.State).SelectMany(Lines),
             "",

@@ -117,7 +117,8 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
     {
         string[] own = manifest is null ? [] : [$"--server={ApiServerHost.UrlOf(manifest)}", "--tls-server-name=kubernetes"];
         string script = $$"""
-            { error=$(timeout 100 {{ShellSteps.Kubectl}} --cache-dir=/dev/null {{PosixShell.Join([.. own, .. arguments])}} 2>&1 >&4); } 4>&1 && exit
+            set -- {{PosixShell.Join([.. own, .. arguments])}}
+            { error=$(timeout 100 {{ShellSteps.Kubectl}} --cache-dir=/dev/null "$@" 2>&1 >&4); } 4>&1 && exit
             case $error in
                 *webhook* | *'rpc error'* | *'no matching'*) exit {{(int)Outcome.Failure}} ;;
                 *'Error from server'*) printf %s "$error" | grep -qiE '{{DecodingErrors}}' && exit {{(int)Outcome.Unreadable}} ;;

@@ -22,19 +22,24 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
     private readonly List<string> _lost = [];
     private readonly HashSet<string> _addresses = [];
 
-    public bool Applies => objects is not null;
+    /// <summary>False for a cluster without a control plane.</summary>
+    public bool Applies => _addresses.Count > 0 || _obstacles.Count > 0;
 
     public Phase Stop => new Phase("hold-controllers", "Stop the controller managers and the schedulers until you start them")
     {
         Preconditions = [_ => RequireStoppable()],
-        Pending = Change.OnHosts(_hosts.Select(host => host.Session.HostName), $"move their manifests to {Pods.Folder}"),
+        Pending =
+        [
+            .. Change.On(state.IsStacked ? [] : state.Members, "record the hold"),
+            .. Change.OnHosts(_hosts.Select(host => host.Session.HostName), $"move their manifests to {Pods.Folder}"),
+        ],
         Apply = StopAsync,
     }.When(Applies);
 
     public Phase Verify => new Phase("list-objects", "Verify that the API server can list every resource type")
     {
         Verify = VerifyAsync,
-    }.When(objects is { HasKubernetes: true });
+    }.When(Applies && objects!.HasKubernetes);
 
     /// <summary>The lines for the plan, which are repeated as warnings.</summary>
     public IEnumerable<string> Notes =>
@@ -58,7 +63,8 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
         EtcdTopology topology = context.Topology;
         foreach (EtcdMember node in state.IsStacked ? topology.Members.Where(member => state.Hosts.ContainsKey(member.Name)) : [])
         {
-            await AddAsync(await context.Hosts.OpenAsync(node, cancellationToken), isOwn: true, state.Members.Contains(node), cancellationToken);
+            HostSession session = await context.Hosts.OpenAsync(node, cancellationToken);
+            await AddAsync(session, isOwn: true, state.Members.Contains(node), cancellationToken);
         }
 
         string[] lost = [.. request.LostMembers.Select(name => topology.Members.FirstOrDefault(m => m.Name == name)?.Address ?? name)];
@@ -154,7 +160,8 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
 
         if (listed.Unreadable.Count > 0)
         {
-            EtcdClusterException error = new(EtcdError.RestoredObjectsUnreadable, state.Desired, listed.Problem) { Subject = state.Desired };
+            EtcdClusterException error =
+                new(EtcdError.RestoredObjectsUnreadable, state.Desired, listed.Problem) { Subject = state.Desired };
             error.Advice = "Check that the API server has the same encryption keys as before the damage. "
                 + (listed.HasMany ? Message.Empty : HoldFindings.Deletion(state.Desired, state.Members[0], listed.Unreadable))
                 + error.Advice;

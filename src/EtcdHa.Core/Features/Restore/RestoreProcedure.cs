@@ -215,7 +215,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             _salvaged ??= SalvagedObjects.Read(state.Source.History(cancellationToken));
         }
 
-        Hold = new(Context, request, state, _salvaged);
+        Hold = new(Context.With(Topology with { ControlPlane = state.Desired.ControlPlane }), request, state, _salvaged);
         await Hold.InspectAsync(_controlPlane, ApiServers, cancellationToken);
         return state;
     }
@@ -312,7 +312,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         if (state.Dropped.Count > 0)
         {
             notes.Add($"Members: {string.Join(", ", state.Dropped)} will be removed from the topology. The cluster tolerates no failure "
-                + $"until you add members with {(state.IsStacked ? "kubeadm join" : "Add-EtcdMember")}.");
+                + $"until you add members with {(state.IsStacked ? "kubeadm join" : "Add-EtcdMember")}."
+                + (state.IsStacked && Hold.Applies ? " Do that only after the hold, because it starts controllers." : ""));
         }
 
         if (state.Ca.IsNew && !request.IsCopy)

@@ -22,13 +22,18 @@ internal sealed record SalvagedObjects(bool HasKubernetes, IReadOnlySet<string> 
         history.ReadObjects(key => key.ResourceType != ObjectKey.Events, item =>
         {
             risks.Add(item.Key, item.Content);
-            hosts.UnionWith(KubernetesUse.HostsIn(item));
+            hosts.UnionWith(NamesControlPlane(item.Key) ? KubernetesUse.HostsIn(item) : []);
             unread += item.Content is null ? 1 : 0;
         });
-        string[] unknown = unread > 0 ? [$"Nothing is known about the owners of {Plural.Of(unread, "encrypted or unreadable object")}."] : [];
+        string[] unknown =
+            unread > 0 ? [$"Nothing is known about the owners of {Plural.Of(unread, "encrypted or unreadable object")}."] : [];
         return new(hasKubernetes, hosts, [.. risks.All().GroupBy(one => one.Risk, one => one.Key).Select(Sentence), .. unknown]);
 
+        static bool NamesControlPlane(ObjectKey key) => key is { ResourceType: "endpoints", FullName: "default/kubernetes" }
+            || key.Text.StartsWith("/registry/pods/kube-system/kube-controller-manager-", StringComparison.Ordinal);
+
         static string Sentence(IGrouping<string, ObjectKey> same)
-            => $"{same.Key} {string.Join(", ", same.Take(MaxNames))}{(same.Count() > MaxNames ? $" and {same.Count() - MaxNames} more" : "")}.";
+            => $"{same.Key} {string.Join(", ", same.Take(MaxNames))}"
+                + (same.Count() > MaxNames ? $" and {same.Count() - MaxNames} more." : ".");
     }
 }

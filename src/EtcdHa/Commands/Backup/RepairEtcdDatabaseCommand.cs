@@ -27,8 +27,7 @@ namespace EtcdHa.Commands;
 /// </remarks>
 /// <example>
 /// <summary>Salvage the database of a member</summary>
-/// <code>$salvage = Repair-EtcdDatabase ./etcd.yaml ./backups -Member infra0
-/// $salvage.Findings</code>
+/// <code>Repair-EtcdDatabase ./etcd.yaml ./backups -Member infra0</code>
 /// <para>Downloads the database and the write-ahead log, writes a backup, and lists the keys that are lost or in doubt.</para>
 /// </example>
 /// <example>
@@ -70,7 +69,7 @@ public sealed class RepairEtcdDatabaseCommand : AsyncCmdlet
     [ValidateNotNullOrEmpty, PSDefaultValue(Help = "the member's data directory")]
     public string? Source { get; set; }
 
-    /// <summary>The keys to leave out, such as /registry/namespaces/shop. The wildcards * and ? are allowed. Each must match a key.</summary>
+    /// <summary>The keys to leave out, such as /registry/namespaces/shop. * and ? are wildcards. Each must match a key.</summary>
     [Parameter, SupportsWildcards]
     public string[]? ExcludeKey { get; set; }
 
@@ -98,7 +97,9 @@ public sealed class RepairEtcdDatabaseCommand : AsyncCmdlet
         {
             _path = FilePaths.New(this, Path);
             _staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
-            _source = Member is null ? FilePaths.Existing(this, Source!, literal: true)[0] : $"{Source ?? "the data"} on {MemberOf(Topology!)}";
+            _source = Member is null
+                ? FilePaths.Existing(this, Source!, literal: true)[0]
+                : $"{Source ?? "the data"} on {MemberOf(Topology!)}";
         });
         base.ProcessRecord();
     }

@@ -17,7 +17,8 @@ public sealed class SalvageAdviceTests
     [Theory]
     [MemberData(nameof(Names))]
     public void A_salvage_is_offered_only_for_verified_damage_to_the_newest_data(string name)
-        => Assert.Equal(name.StartsWith("salvage", StringComparison.Ordinal), Steps(name).Any(step => step.Cmdlet == "Repair-EtcdDatabase"));
+        => Assert.Equal(
+            name.StartsWith("salvage", StringComparison.Ordinal), Steps(name).Any(step => step.Cmdlet == "Repair-EtcdDatabase"));
 
     [Theory]
     [InlineData("hold: volumes are not retained", false)]

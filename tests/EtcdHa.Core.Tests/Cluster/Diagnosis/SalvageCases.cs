@@ -11,7 +11,7 @@ using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
-/// <summary>The cases of the <see cref="Casebook"/> with a damaged database. Those named "salvage" must offer one, the others not.</summary>
+/// <summary>The cases of the <see cref="Casebook"/> with a damaged database. Only those named "salvage" offer one.</summary>
 internal static class SalvageCases
 {
     private const string Own = "/var/lib/etcd/member/snap/db";
@@ -40,7 +40,7 @@ internal static class SalvageCases
 
     private static ClusterFacts Panicking => Logging(Stacked(Exited), Panic);
 
-    private static ClusterFacts Damaged(ClusterFacts facts, long revision = 900, string path = Own) => WithFirstHost(facts, host => host with
+    private static ClusterFacts Damaged(ClusterFacts facts, long revision = 900, string path = Own) => WithFirstHost(facts, h => h with
     {
         Verified = new Dictionary<string, VerifiedDatabase> { [path] = new("page 7 has the wrong page ID") { Revision = revision } },
     });

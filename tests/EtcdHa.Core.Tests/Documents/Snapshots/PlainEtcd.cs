@@ -28,7 +28,8 @@ internal sealed class PlainEtcd : IDisposable
                 $"--listen-peer-urls={host}:2380", "--backend-batch-limit=1", "--unsafe-no-fsync", "--logger=zap", "--log-level=fatal",
             ]);
         _channel = GrpcChannel.ForAddress(
-            _url, new() { MaxReceiveMessageSize = null, HttpHandler = new SocketsHttpHandler { UseProxy = false }, DisposeHttpClient = true });
+            _url,
+            new() { MaxReceiveMessageSize = null, HttpHandler = new SocketsHttpHandler { UseProxy = false }, DisposeHttpClient = true });
         Ctl("endpoint", "status");
     }
 
@@ -69,7 +70,8 @@ internal sealed class PlainEtcd : IDisposable
         => Run(_program + "ctl", [$"--endpoints={_url}", "--dial-timeout=60s", "--command-timeout=60s", .. arguments]);
 
     public Dictionary<string, KeyValue> ReadAll()
-        => Kv.Range(new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) }).Kvs.ToDictionary(one => one.Key.ToStringUtf8());
+        => Kv.Range(new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) }).Kvs
+            .ToDictionary(one => one.Key.ToStringUtf8());
 
     public void Dispose()
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Snapshots.Salvage;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Tests.Staging;
@@ -41,9 +42,11 @@ public sealed class RealSalvageTests(ITestOutputHelper output)
         }
 
         double median = tries.Select(one => one.Share).Order().Take(4..6).Average();
-        output.WriteLine($"etcd {version}, {kind}, log {hasLog}: {median:P1} of {written.Keys.Count}. At most {tries.Max(t => t.Torn)} torn, "
-            + $"{tries.Max(t => t.Extra)} extra, {tries.Max(t => t.Unlisted)} wrong but not listed, {tries.Max(t => t.Listed)} listed.");
+        output.WriteLine($"etcd {version}, {kind}, log {hasLog}: {median:P1} of {written.Keys.Count}. "
+            + $"At most {tries.Max(t => t.Torn)} torn, {tries.Max(t => t.Extra)} extra, "
+            + $"{tries.Max(t => t.Unlisted)} wrong but not listed, {tries.Max(t => t.Listed)} listed.");
         Assert.InRange(median, LeastShare[kind], 1);
+        Assert.InRange(tries.Min(one => one.Share), LeastShare[kind] - 0.05, 1);
     }
 
     [Theory]
@@ -77,7 +80,8 @@ public sealed class RealSalvageTests(ITestOutputHelper output)
 
         // bbolt must be able to rebalance every page.
         CancellationToken token = TestContext.Current.CancellationToken;
-        long revision = etcd.Kv.DeleteRange(new() { Key = ByteString.CopyFrom(1), RangeEnd = ByteString.CopyFrom(0) }, cancellationToken: token)
+        long revision = etcd.Kv
+            .DeleteRange(new() { Key = ByteString.CopyFrom(1), RangeEnd = ByteString.CopyFrom(0) }, cancellationToken: token)
             .Header.Revision;
         etcd.Ctl("compact", "--physical", $"{revision}");
         etcd.Ctl("snapshot", "save", folder["next.db"]);
@@ -104,19 +108,56 @@ public sealed class RealSalvageTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_value_that_contains_pages_adds_no_key()
+    {
+        WrittenDatabase written = Of("3.5");
+        byte[] bytes = [.. written.Database];
+        PageScan scan = new(new MemoryStream(bytes), CancellationToken.None);
+        KeyValue large = written.Keys.Values.First(one => one.Value.Length > 8192 && scan.Versions[one.Key.ToStringUtf8()].Count == 1);
+        int page = (int)(scan.Versions[large.Key.ToStringUtf8()][0].Offset / 4096) + 1;
+        byte[] forged = new KeyValue { Key = ByteString.CopyFromUtf8("forged"), CreateRevision = 9999, ModRevision = 9999, Version = 1 }
+            .ToByteArray();
+        byte[] leaf =
+        [
+            .. ((int[])[page, 0, 0x1_0002, 0, 0, 16, 17, forged.Length]).SelectMany(BitConverter.GetBytes),
+            .. EtcdEntry.WriteRevision(9999, 0), .. forged,
+        ];
+        leaf.CopyTo(bytes, page * 4096);
+        Assert.Contains("forged", new PageScan(new MemoryStream(bytes), CancellationToken.None).Versions);
+
+        Assert.DoesNotContain("forged", new SalvagedFile(bytes).Keys);
+    }
+
+    [Fact]
     public void A_stale_page_that_looks_like_a_small_valid_tree_is_not_trusted()
     {
-        byte[] bytes = [.. Of("3.5").Database];
+        // After a compaction, the last leaf alone has every revision that must exist.
+        using TemporaryFolder folder = new();
+        using (PlainEtcd etcd = new(PlainEtcd.ProgramOf("3.5"), folder["data"]))
+        {
+            for (int i = 0; i < 25; i++)
+            {
+                etcd.Ctl("put", $"key{i}", new string('x', 500));
+            }
+
+            etcd.Ctl("compact", "--physical", "26");
+            etcd.Ctl("put", "last", "x");
+            etcd.Ctl("endpoint", "hashkv");
+            PlainEtcd.Run("cp", folder["data/member/snap/db"], folder["db"]);
+        }
+
+        byte[] bytes = File.ReadAllBytes(folder["db"]);
+        Dictionary<string, KeyValue> keys = SalvagedFile.KeysIn(bytes);
         PageScan scan = new(new MemoryStream(bytes), CancellationToken.None);
         int root = (int)scan.Roots[(long)scan.Meta!.Root];
-        int leaf = (int)scan.KeyPages.First(page => page.Value.Children is null && bytes[(page.Key * 4096) + 12] == 0).Key;
+        int leaf = (int)scan.KeyPages[root].Children![^1].Page;
         Array.Copy(bytes, (leaf * 4096) + 8, bytes, (root * 4096) + 8, 4096 - 8);
         Assert.InRange(SalvagedFile.KeysIn(bytes).Count, 0, 20);
 
         SalvagedFile result = new(bytes);
 
         Assert.False(result.Salvage.IsTreeIntact);
-        Assert.Empty(Of("3.5").Keys.Except(result.Keys));
+        Assert.Equal(keys, result.Keys);
     }
 
     [Fact]

@@ -110,9 +110,10 @@ internal sealed class WrittenDatabase
     {
         string type = ((string[])["pods", "secrets", "example.com/widgets", "events"])[number % 4];
         var key = ByteString.CopyFromUtf8($"/registry/{type}/shop/object-{number}");
+        long expected = _revisions.GetValueOrDefault(number);
         TxnRequest request = new()
         {
-            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = _revisions.GetValueOrDefault(number) } },
+            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = expected } },
             Success = { deletes ? new() { RequestDeleteRange = new() { Key = key } } : Put() },
         };
         long revision = etcd.Kv.Txn(request).Header.Revision;
@@ -128,7 +129,8 @@ internal sealed class WrittenDatabase
             Assert.False(etcd.Kv.Txn(request).Succeeded);
         }
 
-        RequestOp Put() => new() { RequestPut = new() { Key = key, Value = ByteString.CopyFrom(Value(number)), Lease = number % 4 == 3 ? _lease : 0 } };
+        RequestOp Put()
+            => new() { RequestPut = new() { Key = key, Value = ByteString.CopyFrom(Value(number)), Lease = number % 4 == 3 ? _lease : 0 } };
     }
 
     // All versions of an object have the same length, which makes a torn one hard to notice.

@@ -106,7 +106,8 @@ public sealed class ExternalOutageTests
 
         Assert.Equal(EtcdManager.EtcdHa, status.Topology.ManagedBy);
         Assert.Contains(
-            folder.Run("(T | Test-EtcdHost).Finding").As<string>(), text => text.Contains("kubeadm's kubeconfig", StringComparison.Ordinal));
+            folder.Run("(T | Test-EtcdHost).Finding").As<string>(),
+            text => text.Contains("kubeadm's kubeconfig", StringComparison.Ordinal));
         ShellAdvice.Follow(
             status.Findings.Single(f => f is { Id: KubeadmConfigDiffers, IsProblem: true }).Actions[0].Description, [_member]);
         _member.Root("until kubectl --kubeconfig /etc/kubernetes/admin.conf get node $(hostname); do sleep 2; done", timeoutSec: 180);

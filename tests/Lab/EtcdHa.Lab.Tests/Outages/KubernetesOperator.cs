@@ -87,7 +87,8 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
         // A control plane host without a member is named by its address.
         LabHost[] named = [.. LabEnvironment.Hosts().Where(host => step.Description.Contains(host.Name, StringComparison.Ordinal))];
         bool namesAddress = step.Description.Contains($"On {controlPlane?.Address},", StringComparison.Ordinal);
-        ShellAdvice.Follow(step.Description, named is [] || namesAddress ? [.. named.Union([controlPlane ?? From])] : named, timeoutSec: 320);
+        ShellAdvice.Follow(
+            step.Description, named is [] || namesAddress ? [.. named.Union([controlPlane ?? From])] : named, timeoutSec: 320);
         if (step.Description.Contains("Import-EtcdCluster -Refresh", StringComparison.Ordinal))
         {
             folder.Succeed("T | Import-EtcdCluster -Refresh -AcceptChanges");

@@ -34,7 +34,8 @@ internal sealed class BoltWriter
     {
         BoltMeta meta = new BoltWriter(BinaryWriter.Null).WriteBuckets(layOut);
         using var hash = SHA256.Create();
-        using (BinaryWriter output = new(new BufferedStream(new CryptoStream(file, hash, CryptoStreamMode.Write, leaveOpen: true), 1 << 18)))
+        using (CryptoStream hashing = new(file, hash, CryptoStreamMode.Write, leaveOpen: true))
+        using (BinaryWriter output = new(new BufferedStream(hashing, 1 << 18)))
         {
             output.Write(meta.ToPage(0));
             output.Write((meta with { Transaction = 1 }).ToPage(1));

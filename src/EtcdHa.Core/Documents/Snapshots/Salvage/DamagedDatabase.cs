@@ -16,15 +16,20 @@ internal sealed class DamagedDatabase
         File = file;
         Scan = new(file, cancellationToken);
         RootPage[] roots = RootPage.AllOf(file, Scan, cancellationToken);
-        KeyTree own = new(Scan, Array.Find(roots, root => (ulong)root.Id == Scan.Meta?.Root));
+        RootPage? named = Array.Find(roots, root => (ulong)root.Id == Scan.Meta?.Root);
+        Scan.ForgetPagesInValues(TreeOf(named ?? roots.FirstOrDefault()).Has);
+        roots = [.. roots.Where(root => Scan.Roots.ContainsKey(root.Id))];
+        KeyTree own = TreeOf(named);
 
         // etcd keeps writing while it sends a snapshot, so the free pages of an intact one can have newer revisions.
         HasChecksum = SnapshotChecksum.IsIn(file)
             && SnapshotReader.Read(file, "", cancellationToken).Integrity == EtcdSnapshotIntegrity.Verified;
         Tree = HasChecksum || own.IsComplete ? own
-            : roots.Select(root => new KeyTree(Scan, root)).FirstOrDefault(tree => tree.IsComplete) ?? new(Scan, roots.FirstOrDefault());
+            : roots.Select(TreeOf).FirstOrDefault(tree => tree.IsComplete) ?? TreeOf(roots.FirstOrDefault());
         IsIntact = HasChecksum || own.IsComplete;
         _roots = [.. roots.OrderByDescending(root => root == Tree.Root)];
+
+        KeyTree TreeOf(RootPage? root) => new(Scan, root, roots);
     }
 
     public Stream File { get; }

@@ -10,6 +10,9 @@ namespace EtcdHa.Core.Documents.Snapshots.Salvage;
 /// </summary>
 internal sealed class DatabaseSalvage(DamagedDatabase database, WriteLog log)
 {
+    // Limits the work for a crafted file, which can list one large value thousands of times.
+    private const int MaxTries = 32;
+
     private readonly ValueCheck _values =
         new(database.File, database.Scan, log) { HasChecksum = database.HasChecksum, IsFileDamaged = !database.IsIntact };
 
@@ -41,6 +44,10 @@ internal sealed class DatabaseSalvage(DamagedDatabase database, WriteLog log)
             yield return (missing > 0 ? $"At least {missing} of the revisions since the last compaction are missing. " : "")
                 + "Objects that are not listed can also be lost, outdated or deleted"
                 + (log.IsEmpty ? ", and no write-ahead log shows which." : ", if their last change is not in the write-ahead log.");
+        }
+        else if (log.IsEmpty && !database.HasChecksum)
+        {
+            yield return "The last writes may be missing, and no write-ahead log shows which.";
         }
 
         foreach (string loss in database.Losses())
@@ -93,7 +100,8 @@ internal sealed class DatabaseSalvage(DamagedDatabase database, WriteLog log)
                 // The stored sub-revisions can collide if a free page is from before a restore.
                 last = (version.Found.Revision, version.Found.Revision == last.Main ? last.Sub + 1 : 0);
                 byte[] revision = EtcdEntry.WriteRevision(last.Main, last.Sub);
-                ReadOnlySpan<byte> message = isLayout && !version.IsFromLog ? filler.AsSpan(0, version.Found.Length) : _values.Read(version);
+                ReadOnlySpan<byte> message =
+                    isLayout && !version.IsFromLog ? filler.AsSpan(0, version.Found.Length) : _values.Read(version);
                 writer.Add(revision, message);
                 if (!isLayout)
                 {
@@ -121,7 +129,7 @@ internal sealed class DatabaseSalvage(DamagedDatabase database, WriteLog log)
     {
         FoundVersion newest = versions[0];
         IReadOnlyList<LoggedWrite> writes = log.Of(key);
-        UsableVersion? kept = versions.TakeWhile(version => version.CreateRevision == newest.CreateRevision).GroupBy(Order)
+        UsableVersion? kept = versions.TakeWhile(version => version.CreateRevision == newest.CreateRevision).Take(MaxTries).GroupBy(Order)
             .Select(copies => _values.Best(copies, writes)).FirstOrDefault(usable => usable is not null);
         LoggedWrite? later = LastWrite(key, kept?.Found.Revision ?? newest.Revision, kept);
         bool lacksLease = kept is { Lease: not 0 } && !database.Scan.Leases.ContainsKey(kept.Lease);
@@ -165,11 +173,15 @@ internal sealed class DatabaseSalvage(DamagedDatabase database, WriteLog log)
         }
     }
 
-    // A complete tree has the result of every request up to its index.
     private LoggedWrite? LastWrite(string key, long revision, UsableVersion? kept)
     {
-        long known = Math.Max(kept?.Logged?.Index ?? 0, Tree.IsComplete ? Tree.Root?.Index ?? 0 : 0);
-        IEnumerable<LoggedWrite> writes = log.Of(key).Where(write => write.Index > known);
+        // An intact tree has the result of every request up to its index, unless its last leaf is stale.
+        long applied = database.IsIntact ? Tree.Root?.Index ?? 0 : 0;
+        IEnumerable<LoggedWrite> writes =
+            from write in log.Of(key)
+            let mustHaveSucceeded = kept?.Logged is not null && !write.HasOtherCondition && (write.Expected ?? revision) == revision
+            where write.Index > (kept?.Logged?.Index ?? 0) && (write.Index > applied || mustHaveSucceeded)
+            select write;
         if (kept?.Logged is null)
         {
             // A deletion that expects an earlier revision ends the life of an earlier object with this key.

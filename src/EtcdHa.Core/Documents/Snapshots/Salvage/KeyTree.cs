@@ -5,24 +5,31 @@ internal sealed class KeyTree
 {
     private readonly PageScan _scan;
     private readonly HashSet<long> _reached = [];
+    private readonly List<(long From, long To)> _skipped = [];
     private long _last;
-
-    // The end of the last unreadable range that begins at or below the compact revision.
-    private long _endOfOldHoles = -1;
+    private int? _leafDepth;
+    private bool _isInHole;
 
     /// <param name="root">Null if no page lists the buckets.</param>
-    public KeyTree(PageScan scan, RootPage? root)
+    /// <param name="others">All known roots.</param>
+    public KeyTree(PageScan scan, RootPage? root, IEnumerable<RootPage> others)
     {
         _scan = scan;
         Root = root;
         CompactRevision = root is null ? scan.Compacted.Select(range => range.To).DefaultIfEmpty().Max() : root.CompactRevision;
         long page = root is null ? -1 : scan.Roots[root.Id];
+
+        // bbolt reuses the same few pages for the top of the tree and for its end. So a stale page can look like a valid, small tree.
+        if (Find(page, first: null) is { } top && CurrentRevisions(others).Any(revision => revision < top.First))
+        {
+            AddHole();
+        }
+
         if (page != 0)
         {
             Walk(page, first: null, end: long.MaxValue, depth: 0);
         }
 
-        // A stale page can look like a valid, almost empty tree.
         RequireNext(scan.HighestRevision + 1);
     }
 
@@ -39,7 +46,7 @@ internal sealed class KeyTree
     // A branch shows the gaps between its leaves.
     private (long From, long To)[] Gaps => field ??= Merged(
     [
-        .. _scan.Compacted,
+        .. _scan.Compacted, .. _skipped,
         .. from page in _scan.KeyPages.Values
            from pair in page.Children?.Zip(page.Children.Skip(1)) ?? []
            let last = Find(pair.First.Page, pair.First.First) is { Children: null } leaf ? leaf.Last : null
@@ -56,8 +63,7 @@ internal sealed class KeyTree
     public bool Has(FoundVersion version) => _reached.Contains(version.Leaf);
 
     /// <summary>Checks whether a version is on a free page, and the tree would have any version that has replaced it.</summary>
-    public bool RulesOut(FoundVersion version)
-        => !Has(version) && version.Revision <= CompactRevision && version.Revision > _endOfOldHoles;
+    public bool RulesOut(FoundVersion version) => IsComplete && !Has(version) && version.Revision <= CompactRevision;
 
     /// <summary>Checks for signs that a compaction has removed a version. Its key was then changed or deleted later.</summary>
     public bool MayBeCompacted(FoundVersion version)
@@ -84,6 +90,12 @@ internal sealed class KeyTree
         return ranges;
     }
 
+    // Only a compaction changes the first revision of the tree, and Kubernetes never deletes its own namespace.
+    private IEnumerable<long?> CurrentRevisions(IEnumerable<RootPage> roots) => roots
+        .Where(root => root.CompactRevision == CompactRevision && root.HasFinishedCompaction)
+        .Select(root => Find(_scan.Roots[root.Id], first: null)?.First)
+        .Append(_scan.Versions.GetValueOrDefault("/registry/namespaces/kube-system")?.Max(version => (long?)version.Revision));
+
     private KeyPage? Find(long id, long? first)
         => _scan.KeyPages.GetValueOrDefault(id) is { } page && page.First == (first ?? page.First) ? page : null;
 
@@ -91,7 +103,7 @@ internal sealed class KeyTree
     {
         if (Find(id, first) is not { } page || page.Last > end || depth == BoltDatabase.MaxTreeDepth || !_reached.Add(id))
         {
-            AddHole(first ?? 0, end);
+            AddHole();
         }
         else if (page.Children is { } children)
         {
@@ -104,10 +116,15 @@ internal sealed class KeyTree
         {
             RequireNext(page.First);
             _last = last;
+            _isInHole = false;
+
+            // All leaves have the same depth, unless a stale page has taken the place of a branch.
+            _leafDepth ??= depth;
+            IsComplete &= depth == _leafDepth;
         }
         else
         {
-            AddHole(page.First, end);
+            AddHole();
         }
     }
 
@@ -116,16 +133,17 @@ internal sealed class KeyTree
     {
         if (revision > Math.Max(1, Revision) + 1)
         {
-            AddHole(_last, revision);
+            AddHole();
+        }
+        else if (!_isInHole && revision > _last + 1)
+        {
+            _skipped.Add((_last + 1, revision - 1));
         }
     }
 
-    private void AddHole(long from, long to)
+    private void AddHole()
     {
         IsComplete = false;
-        if (from <= CompactRevision)
-        {
-            _endOfOldHoles = Math.Max(_endOfOldHoles, to);
-        }
+        _isInHole = true;
     }
 }

@@ -86,18 +86,40 @@ internal sealed class PageScan
     }
 
     /// <summary>Checks whether a part of the message is beyond the end of the file, or on a page that has other content.</summary>
-    public bool IsCut(FoundVersion version)
+    public bool IsCut(FoundVersion version) => version.Offset + version.Length > _pages.Length || HeadersIn(version).Any();
+
+    /// <summary>
+    /// Forgets what looks like a page inside a current value, unless a page elsewhere refers to it. Otherwise, whoever can store a value
+    /// could add keys to a salvage.
+    /// </summary>
+    public void ForgetPagesInValues(Func<FoundVersion, bool> isCurrent)
     {
-        long end = version.Offset + version.Length;
-        for (long page = (version.Offset / PageSize) + 1; end <= _pages.Length && page * PageSize < end; page++)
+        HashSet<long> inside = [.. Versions.Values.SelectMany(versions => versions).Where(isCurrent).SelectMany(HeadersIn)];
+        if (inside.Count == 0)
         {
-            if (_hasHeader[(int)page])
-            {
-                return true;
-            }
+            return;
         }
 
-        return end > _pages.Length;
+        inside.ExceptWith(
+        [
+            (long)(Meta?.Root ?? 0),
+            .. from page in KeyPages
+               from child in inside.Contains(page.Key) ? [] : page.Value.Children ?? []
+               where KeyPages.GetValueOrDefault(child.Page)?.First == child.First
+               select child.Page,
+        ]);
+        foreach (long page in inside)
+        {
+            KeyPages.Remove(page);
+            Roots.Remove(page);
+        }
+
+        HighestRevision = 0;
+        foreach (List<FoundVersion> versions in Versions.Values)
+        {
+            versions.RemoveAll(version => inside.Contains(version.Leaf));
+            HighestRevision = versions.Select(version => version.Revision).Append(HighestRevision).Max();
+        }
     }
 
     private static bool HasHeader(ReadOnlySpan<byte> page, long id) => page.Length >= BoltPage.HeaderLength
@@ -109,6 +131,18 @@ internal sealed class PageScan
         => key is [0, _, _, _, _, _, _, _, (byte)'_', 0, 0, 0, 0, 0, _, _, _, .. [] or [(byte)'t']]
             ? BinaryPrimitives.ReadInt64BigEndian(key)
             : null;
+
+    private IEnumerable<long> HeadersIn(FoundVersion version)
+    {
+        long end = Math.Min(version.Offset + version.Length, _pages.Length);
+        for (long page = (version.Offset / PageSize) + 1; page * PageSize < end; page++)
+        {
+            if (_hasHeader[(int)page])
+            {
+                yield return page;
+            }
+        }
+    }
 
     private int CountHeaders(int size) => Enumerable.Range(2, (int)Math.Min(_pages.Length / size, 1 << 14))
         .Count(id => HasHeader(_overflow.Read((long)id * size, BoltPage.HeaderLength), id));
@@ -254,8 +288,8 @@ internal sealed class PageScan
         string name = Encoding.Latin1.GetString(ProtobufReader.Find(message, EtcdEntry.KeyField).Bytes);
         ref List<FoundVersion>? versions = ref CollectionsMarshal.GetValueRefOrAddDefault(Versions, name, out _);
         versions ??= new(capacity: 1);
-        versions.Add(
-            new(revision.Value, BinaryPrimitives.ReadInt32BigEndian(head[13..]), (int)page.Id, offset + position + keyLength, length, created));
+        int sub = BinaryPrimitives.ReadInt32BigEndian(head[13..]);
+        versions.Add(new(revision.Value, sub, (int)page.Id, offset + position + keyLength, length, created));
         return revision;
 
         ReadOnlySpan<byte> Read(ReadOnlySpan<byte> loaded, int messageBytes)

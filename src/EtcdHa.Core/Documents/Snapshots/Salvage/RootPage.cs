@@ -17,7 +17,12 @@ internal sealed class RootPage(Stream file, PageScan scan, long id, Cancellation
     /// <summary>The last entry of the write-ahead log that was applied.</summary>
     public long Index => (long)(Position.ConsistentIndex ?? 0);
 
-    private EtcdSnapshot Position => field ??= SnapshotContent.Decode("meta", Read("meta") ?? []);
+    public bool HasFinishedCompaction => Meta.Exists(record => record.Key.AsSpan().SequenceEqual("finishedCompactRev"u8)
+        && record.Value.SequenceEqual(EtcdEntry.WriteRevision(CompactRevision, 0)));
+
+    private List<(byte[] Key, byte[] Value)> Meta => field ??= Read("meta") ?? [];
+
+    private EtcdSnapshot Position => field ??= SnapshotContent.Decode("meta", Meta);
 
     /// <summary>Returns the newest roots first. A restore resets the Raft index, so the compact revision counts more.</summary>
     public static RootPage[] AllOf(Stream file, PageScan scan, CancellationToken cancellationToken)

@@ -21,6 +21,8 @@ internal sealed class ValueCheck(Stream file, PageScan scan, WriteLog log)
     // A shorter value may also have been written before the log began.
     private const int UniqueLength = 64;
 
+    private static readonly byte[] Zeros = new byte[16];
+
     private readonly FileWindow _file = new(file, readAhead: 4 << 10);
     private (long From, long To)? _logged;
 
@@ -128,8 +130,9 @@ internal sealed class ValueCheck(Stream file, PageScan scan, WriteLog log)
         _logged ??= LoggedRevisions();
         ReadOnlySpan<byte> message = _file.Read(version.Offset, version.Length);
         ProtobufReader value = ValueIn(message);
-        bool isComplete = !scan.IsCut(version) && IsKeyValue(message);
-        UsableVersion usable = new(version, ProtobufReader.Find(message, EtcdEntry.LeaseField).Number, WithValue(version, value.Bytes, writes));
+        bool isComplete = message.Length == version.Length && IsKeyValue(message);
+        UsableVersion usable =
+            new(version, ProtobufReader.Find(message, EtcdEntry.LeaseField).Number, WithValue(version, value.Bytes, writes));
         if (HasChecksum || (isComplete && usable.Logged is not null))
         {
             return usable;
@@ -137,10 +140,12 @@ internal sealed class ValueCheck(Stream file, PageScan scan, WriteLog log)
 
         int intact = scan.BytesOnFirstPage(version);
         bool isLogged = version.Revision > _logged.Value.From && version.Revision < _logged.Value.To;
-        bool isBroken = !isComplete || ValueFormat.IsBroken(value.Bytes);
+        bool isBroken = !isComplete || scan.IsCut(version)
+            || ValueFormat.IsBroken(ProtobufReader.Find(message, EtcdEntry.KeyField).Bytes, value.Bytes);
         if (intact == version.Length)
         {
-            return isBroken ? null : usable with { Doubt = isLogged ? "the write-ahead log has a different value" : null };
+            string? doubt = message.IndexOf(Zeros) >= 0 ? "the value has zeros, which may be a lost sector" : null;
+            return isBroken ? null : usable with { Doubt = isLogged ? "the write-ahead log has a different value" : doubt };
         }
 
         if (isLogged)
@@ -182,7 +187,7 @@ internal sealed class ValueCheck(Stream file, PageScan scan, WriteLog log)
     {
         long from = long.MaxValue;
         long to = log.IsEndDamaged ? 0 : long.MaxValue;
-        foreach (string key in log.Keys.Where(scan.Versions.ContainsKey))
+        foreach (string key in log.Keys.Where(key => scan.Versions.GetValueOrDefault(key) is [_, ..]))
         {
             FoundVersion newest = scan.Versions[key].MaxBy(version => version.Revision);
             if ((newest.Revision < from || newest.Revision > to)

@@ -11,7 +11,7 @@ internal static class ValueFormat
     private const int Block = 64;
 
     /// <summary>Returns false for a format that Kubernetes does not use.</summary>
-    public static bool IsBroken(ReadOnlySpan<byte> value)
+    public static bool IsBroken(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (value.StartsWith("k8s\0\n"u8) && value[5..] is [_, (byte)'\n', ..])
         {
@@ -22,7 +22,7 @@ internal static class ValueFormat
 
         if (value.StartsWith("{\"apiVersion\":"u8) || value.StartsWith("{\"kind\":"u8))
         {
-            return !IsJson(value);
+            return key.StartsWith("/registry/"u8) && !IsJson(value);
         }
 
         // A KMS provider stores the ID of its key as text.
