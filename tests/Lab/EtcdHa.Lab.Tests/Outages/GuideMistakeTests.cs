@@ -117,9 +117,13 @@ public sealed class GuideMistakeTests(OwnClusters clusters)
         MemberData.WhileStopped(_hosts, "cd /var/lib/etcd; rm -r member; mv new/member .");
         Parallel.ForEach(_hosts, host => host.Root("until curl -s http://127.0.0.1:2381/health | grep -c true; do sleep 1; done"));
 
-        Assert.NotEmpty(new KubernetesOperator(root, null) { Answers = ~ProblemPersists }.Rescue());
+        using OperatorFolder folder = new KubernetesOperator(root, null).Import();
+        EtcdClusterStatus status = KubernetesOperator.ReadStatus(folder);
+        string restore = status.NextSteps.Single(step => step.Kind == EtcdActionKind.Restore).Description.Trim().Split('\n')[^1];
+        folder.Succeed(restore.Replace("<member>", status.Copies[0].Member, StringComparison.Ordinal));
 
-        Assert.Single(_hosts.Select(host => host.Ctl("ctl get last --consistency=s")).Distinct());
+        KubernetesOperator.RequireOk(folder);
+        Assert.All(_hosts, host => Assert.Equal("infra2", host.Ctl("ctl get last --consistency=s --print-value-only")));
     }
 
     private static void AwaitHealth(LabHost host) => host.Ctl("for try in $(seq 200); do ctl get kept && exit; sleep 0.5; done; exit 1");

@@ -30,7 +30,7 @@ public sealed class DiagnosisTests(OwnClusters clusters)
             ],
             command => Assert.Matches(EtcdsError, $"{folder.Run($"T | {command}").Errors[0]}"));
 
-        foreach (string advised in finding.Actions[0].Description.Split('\'')
+        foreach (string advised in finding.Actions[0].Description.Split('\n', StringSplitOptions.TrimEntries)
             .Where(text => text.StartsWith("etcdctl user", StringComparison.Ordinal)))
         {
             RunEtcdctl(folder, "--user root:secret" + advised["etcdctl".Length..]);
