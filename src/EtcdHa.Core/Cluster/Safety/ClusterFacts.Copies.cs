@@ -187,12 +187,12 @@ internal sealed partial record ClusterFacts
     // The revision at the end of a damaged tree may be that of a stale page.
     private static DataCopy WithDamage(VerifiedDatabase? verified, Timeline? timeline, DataCopy copy)
         => verified?.Damage is null ? copy : copy with
-    {
-        Damaged = verified,
-        Integrity = EtcdDataCopyIntegrity.Damaged,
-        Known = verified.Revision is { } revision ? new(revision, copy.Path, timeline) : copy.Known,
-        Problem = verified.Revision <= KnownRevision.Empty ? "it has no key that could be salvaged" : copy.Problem,
-    };
+        {
+            Damaged = verified,
+            Integrity = EtcdDataCopyIntegrity.Damaged,
+            Known = verified.Revision is { } revision ? new(revision, copy.Path, timeline) : copy.Known,
+            Problem = verified.Revision <= KnownRevision.Empty ? "it has no key that could be salvaged" : copy.Problem,
+        };
 
     private DataCopy BelowMountPoint(InspectedHost host) => new(EtcdDataCopyKind.Directory, host.Member, Topology.DataDirectory)
     {

@@ -26,7 +26,8 @@ internal static class SalvageCases
         ["salvage: an old backup"] = () => Damaged(Panicking) with { Now = ModelFacts.Now.AddDays(9) },
         ["salvage: etcd's log is gone"] = () => Damaged(Stacked(Up with { Pod = Pod.Stopped })) with { Snapshots = [] },
         ["salvage: the data was moved aside"] = () => Damaged(Stacked(Up with { Trouble = Trouble.StartedEmpty }), path: Aside)
-            .WithHosts(host => host with { OtherDatabases = [new(Aside) { WasRead = true }] }) with { Snapshots = [] },
+            .WithHosts(host => host with { OtherDatabases = [new(Aside) { WasRead = true }] }) with
+        { Snapshots = [] },
         ["salvage: the folder has the salvage of an earlier outage"] = () => Salvaged(Damaged(Panicking), revision: 40),
         ["no salvage: it is done"] = () => Salvaged(Damaged(Panicking), revision: 900),
         ["no salvage: the backup is as new"] = () => Damaged(Panicking, revision: Panicking.Snapshots[0].Revision.Revision),
