@@ -360,6 +360,17 @@ verb_traced() {
     sed -n 's,^[0-9 ]*execve("\([^"]*\)".*,\1,p' "$dir/trace"
 }
 
+verb_stall() {
+    local pid etcd=''
+    need_host "${1:-}"
+    [ "$(lab_driver)" = nspawn ] || die "lab stall needs the nspawn driver"
+    for pid in $(cgroup_pids "$1"); do
+        ! grep -qsx etcd "/proc/$pid/comm" || etcd=$pid
+    done
+    [ -n "$etcd" ] || die "etcd is not running on $1"
+    timeout "${2:?seconds}" strace -f -qq -o /dev/null -e trace=fdatasync -e inject=fdatasync:delay_enter=1100000 -p "$etcd" || [ $? = 124 ]
+}
+
 verb_tools() {
     [ $# -eq 0 ] || die "lab tools: unknown option $1"
     take_lock

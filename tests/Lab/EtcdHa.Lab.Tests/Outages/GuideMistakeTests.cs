@@ -74,22 +74,14 @@ public sealed class GuideMistakeTests(OwnClusters clusters)
             => host.TryRoot("curl -s http://127.0.0.1:2381/metrics | grep -cx 'etcd_server_is_leader 1'").ExitCode == 0;
     }
 
-    // kubernetes/kubernetes#74340. A pause that begins during a write has the same effect as a slow disk.
+    // kubernetes/kubernetes#74340.
     [LabFact]
     public void Slow_writes_are_reported_while_all_members_are_healthy()
     {
         string root = Build();
-        _hosts[0].Root(
-            """
-            cd /etc/kubernetes/pki/etcd
-            curl -s --parallel --parallel-max 8 --cacert ca.crt --cert peer.crt --key peer.key -d '{"key":"YQ=="}' \
-                'https://127.0.0.1:2379/v3/kv/put?[1-200000]' >/dev/null 2>&1 &
-            until [ "$(cat /var/log/pods/*/etcd/*.log | grep -c 'slow fdatasync')" -ge 3 ]; do
-                pkill -STOP -x etcd; sleep 1.1; pkill -CONT -x etcd; sleep 0.4
-            done
-            kill $!
-            """,
-            timeoutSec: 240);
+        Parallel.Invoke(
+            () => LabEnvironment.Lab("stall", _hosts[0].Name, "20"),
+            () => _hosts[1].Ctl("for write in $(seq 15); do ctl put slow $write || :; sleep 1; done"));
 
         using OperatorFolder folder = new KubernetesOperator(root, null).Import();
         EtcdClusterStatus status = KubernetesOperator.ReadStatus(folder);
