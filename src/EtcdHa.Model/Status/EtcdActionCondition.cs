@@ -78,4 +78,7 @@ public enum EtcdActionCondition
 
     /// <summary>The operator has reviewed the objects of a salvaged backup, and accepts what the controllers will delete.</summary>
     ObjectsAreReviewed = 1 << 23,
+
+    /// <summary>The operator has an older backup that may fill the gaps of a salvaged one.</summary>
+    OlderBackupExists = 1 << 24,
 }

@@ -30,7 +30,10 @@ public sealed record EtcdDataCopy : ICompactJson
     /// <summary>The next step toward using the copy; null if it cannot be used now. It is not a recommendation.</summary>
     public EtcdAction? Action { get; init; }
 
-    /// <summary>How the copy is damaged, and why <see cref="Action"/> is null; empty if neither applies.</summary>
+    /// <summary>What the verification of the database has found; empty unless the database is verified to be damaged.</summary>
+    public string Damage { get; init; } = "";
+
+    /// <summary>Why <see cref="Action"/> is null; otherwise empty.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>Returns the path, prefixed with the member name.</summary>

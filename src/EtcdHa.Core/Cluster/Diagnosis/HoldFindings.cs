@@ -68,7 +68,7 @@ internal static class HoldFindings
             ShellSteps.Shell($"{ShellSteps.Kubectl} get pv -o name | xargs -r {ShellSteps.Kubectl} patch "
                 + "-p \"spec: {persistentVolumeReclaimPolicy: Retain}\"")));
         Proposal fill = Proposals.Manual("Bring back the missing claims, owners and other objects with Compare-EtcdSnapshot and "
-            + "Restore-EtcdObject. That does not start the controllers.").If(EarlierDataIsWanted, "you have an older backup");
+            + "Restore-EtcdObject. That does not start the controllers.").If(OlderBackupExists, "you have an older backup");
         Proposal stop = Proposals.Manual(ShellSteps.Step($"On {Names(free)}, stop them too:", ShellSteps.Shell(Pods.ManualStop)))
             .If(ChangeIsUnwanted, "you have not ended the hold there").When(free.Length > 0);
         Proposal[] protecting = [retain.When(host.Objects?.VolumesAtRisk != 0), fill];

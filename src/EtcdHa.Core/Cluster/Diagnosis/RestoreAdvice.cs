@@ -40,7 +40,6 @@ internal static class RestoreAdvice
         string? problem = copy.Problem ?? (IsInUse(facts, copy) ? "the cluster serves this data" : null);
         problem ??= SalvageAdvice.Covers(copy) ? SalvageAdvice.WhyNotNeeded(facts, copy) : null;
         EtcdAction? action = problem is null ? Planner.Plan(facts, [Use(facts, copy, facts.HasQuorum ? true : null)])[^1] : null;
-        string?[] reasons = [copy.Damaged?.Damage, problem ?? action!.Blocker];
         return new()
         {
             Kind = copy.Kind,
@@ -50,6 +49,7 @@ internal static class RestoreAdvice
             Keys = copy.Keys,
             Time = copy.Time,
             Integrity = copy.Integrity,
+            Damage = TerminalText.Line(copy.Damaged?.Damage ?? ""),
             Relation = copy.Relation switch
             {
                 _ when copy.Owner == Ownership.Foreign => EtcdDataCopyRelation.OtherCluster,
@@ -60,7 +60,7 @@ internal static class RestoreAdvice
                 _ => EtcdDataCopyRelation.Unknown,
             },
             Action = action is { Timing: not EtcdActionTiming.Blocked } ? action : null,
-            Reason = TerminalText.Line(string.Join("; ", reasons.Except([null, ""])), TerminalText.MaxSentence),
+            Reason = TerminalText.Line(problem ?? action!.Blocker, TerminalText.MaxSentence),
         };
     }
 

@@ -34,7 +34,7 @@ internal sealed partial record ClusterFacts
 
     /// <summary>
     /// The copy with the highest revision above that of an unmarked cluster; null if there is none. It is the only sign of an empty start
-    /// from before EtcdHa's first change.
+    /// from before EtcdHa's first change. Damaged data with an unknown revision counts too.
     /// </summary>
     public DataCopy? CopyAhead => !IsUnmarked || ListVerdict.Is(MemberListDoubt.Disputed) ? null : Copies
         .Where(copy => copy.Revision > UidKeys.Values.Max(key => key.Revision) || copy.Damaged is { Revision: null })

@@ -124,6 +124,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             relation,
         ];
         string? integrity = copy.Integrity == EtcdDataCopyIntegrity.Unknown ? null : copy.Integrity.ToString().ToLowerInvariant();
+        integrity = copy.Damage.Length > 0 ? $"{integrity} ({copy.Damage})" : integrity;
         string? reason = copy.Reason.Length > 0 && (isComplete || copy.Integrity <= EtcdDataCopyIntegrity.Damaged) ? copy.Reason : null;
         string place = copy.Member is null ? Path.GetFileName(copy.Path) : $"{copy.Path} on {copy.Member}";
         Message line =

@@ -1,12 +1,5 @@
 using EtcdHa.Core.Cluster.Diagnosis;
-using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Tests.Documents.StaticPods;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.Casebook;
-using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 

@@ -1,13 +1,6 @@
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Host;
-using EtcdHa.Core.Tests.Cluster.Diagnosis;
-using EtcdHa.Core.Tests.Documents.StaticPods;
 using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.Casebook;
-using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 

@@ -36,6 +36,16 @@ public sealed class BackupRetentionTests
     }
 
     [Fact]
+    public void A_salvaged_backup_displaces_no_backup_and_is_listed_last()
+    {
+        EtcdBackup newest = Backup("a", 0);
+        EtcdBackup[] backups = [newest with { Snapshot = newest.Snapshot with { IsSalvaged = true } }, Backup("a", 1), Backup("a", 2)];
+
+        Assert.Empty(Keep(last: 2).SelectForDeletion(backups, AllIntact));
+        Assert.Equal(backups[0], BackupRetention.ByCluster(backups).Single()[^1]);
+    }
+
+    [Fact]
     public void The_newest_backup_stays_although_it_is_not_verified()
     {
         EtcdBackup[] backups = [Backup("a", 0, isVerified: false), Backup("a", 1), Backup("a", 2)];

@@ -1,4 +1,3 @@
-using EtcdHa.Lab.Tests.Causes;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Lab.Tests.Objects;
 using static EtcdHa.EtcdActionCondition;
@@ -32,6 +31,33 @@ public sealed class DamagedDatabaseTests
         Assert.Equal("hunter2", shop.Kubectl("get secret db --output jsonpath={.data.password} | base64 -d"));
         shop.Kubectl("delete pod db-0");
         Assert.Equal("42", shop.InDatabase("cat orders"));
+    }
+
+    // The node then starts an empty cluster, which looks healthy.
+    [LabFact]
+    public void A_damaged_database_that_was_moved_aside_is_salvaged()
+    {
+        using var lab = RealLab.Start();
+        _node.KubeadmInitStacked();
+        _node.Kubectl("create configmap kept");
+        _node.Root(
+            """
+            cd /etc/kubernetes/pki/etcd
+            curl -sS --cacert ca.crt --cert peer.crt --key peer.key -d '{"key":"YQ=="}' 'https://127.0.0.1:2379/v3/kv/put?[1-1000]'
+            """,
+            timeoutSec: 180);
+        PowerLoss.Hit(_node, ":");
+        _node.Root(
+            """
+            mv /var/lib/etcd/member /var/lib/etcd/member.bak
+            systemctl restart kubelet
+            until curl -fks https://127.0.0.1:6443/readyz; do sleep 1; done
+            """,
+            timeoutSec: 240);
+
+        new KubernetesOperator(lab.Folder, _node) { Answers = Answers | EarlierDataIsWanted | SnapshotIsOfThisCluster }.Rescue();
+
+        _node.Kubectl("get configmap kept");
     }
 
     [LabFact]
