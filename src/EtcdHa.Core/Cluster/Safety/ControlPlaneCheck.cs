@@ -38,8 +38,8 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     /// <summary>Read only while the host's controllers are held, or for <see cref="FailingTypes"/>.</summary>
     public ListedObjects? Objects { get; init; }
 
-    /// <summary>The resource types that the API server has recently failed to list, according to its log.</summary>
-    public IReadOnlyList<string> FailingTypes { get; init; } = [];
+    /// <summary>The types that the API server's log reports as unreadable; empty if it names none, null without such errors.</summary>
+    public IReadOnlyList<string>? FailingTypes { get; init; }
 
     /// <summary>Whether only etcd's data names this host.</summary>
     public bool IsClaimed => !IsListed && Member is null;

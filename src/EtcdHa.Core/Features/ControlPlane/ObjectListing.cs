@@ -20,15 +20,20 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
     private const string DecodingErrors = "proto:|protobuf|unexpected EOF|json|yaml|decod|invalid character|PKCS7|padding|block size|"
         + "authentication failed|output array|stored data|illegal base64";
 
-    /// <summary>Finds the types whose caches the API server cannot fill. It logs that every second, but stays ready.</summary>
-    public static HostQuery<string[]> FailingTypesQuery { get; } = new(
+    /// <summary>
+    /// Finds the types whose caches the API server cannot fill. It logs that every second, but stays ready. The result is null if the log
+    /// has no such error, and empty if the errors name no type.
+    /// </summary>
+    public static HostQuery<string[]?> FailingTypesQuery { get; } = new(
         """
         set -- /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log
-        [ ! -f "$1" ] || tail -q -n 30 -- "$@" |
-            sed -n -e '/rpc error/d; /etcdserver/d; /context /d' \
-                -e 's/.*cacher (\([a-z][a-z0-9.-]*\)): unexpected ListAndWatch error: failed to list.*/failing-type|\1/p'
+        [ ! -f "$1" ] || find -L "$@" -mmin -1 -exec tail -q -n 30 {} + | sed -n '
+            /rpc error/d; /etcdserver/d; /context /d
+            s/.*cacher (\([a-z][a-z0-9.-]*\)): unexpected ListAndWatch error: failed to list.*/failing-type|\1/p
+            s/.*unexpected ListAndWatch error: failed to list.*/failing-type|/p
+            s/.*failed to prepare current and previous objects.*/failing-type|/p'
         """.ReplaceLineEndings("\n"),
-        answer => [.. answer.Values("failing-type").Distinct()]);
+        answer => answer.Values("failing-type") is [_, ..] types ? [.. types.Except([""])] : null);
 
     /// <summary>Checks the volumes and all types. After a timeout, returns what it has read.</summary>
     public async Task<ListedObjects> ReadAsync(CancellationToken cancellationToken)

@@ -109,14 +109,14 @@ internal sealed class ControlPlaneReader(
     private async Task<ListedObjects?> ListAsync(
         ClusterFacts facts, ControlPlaneCheck host, HostSession session, CancellationToken cancellationToken)
     {
-        bool isHeld = host.Stopped.Contains(StoppedControlPlane.Held);
+        bool checksAll = host.Stopped.Contains(StoppedControlPlane.Held) || host.FailingTypes is [];
         if (host.ApiServer is not { Processes: [_, ..] } server || facts is not { HasQuorum: true, View.Endpoint: { } member })
         {
             return null;
         }
 
         ObjectListing listing = new(session, server.Manifest, new MemberKeys(etcd, topology, member).ReadAsync);
-        return await (isHeld ? listing.ReadAsync(cancellationToken) : listing.ReadAsync(host.FailingTypes, cancellationToken));
+        return await (checksAll ? listing.ReadAsync(cancellationToken) : listing.ReadAsync(host.FailingTypes ?? [], cancellationToken));
     }
 
     private async Task<ControlPlaneCheck> WithFilesAsync(ControlPlaneCheck host, HostSession session, CancellationToken cancellationToken)
