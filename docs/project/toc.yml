@@ -6,5 +6,4 @@
 - href: ../../tests/Lab/README.md
 - href: ../../tests/Acceptance/README.md
 - href: ../../src/ClusterTests/README.md
-- href: ../../tests/Faults.md
 - href: ../../tests/Mutation.md

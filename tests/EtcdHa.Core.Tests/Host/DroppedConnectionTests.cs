@@ -33,11 +33,11 @@ public sealed class DroppedConnectionTests
     [Soak]
     [Fact]
     public Task A_placement_is_retried_after_a_connection_drop_at_every_cut_point()
-        => Fault03_A_placement_whose_input_is_cut_is_retried_over_a_new_connection();
+        => A_placement_whose_input_is_cut_is_retried_over_a_new_connection();
 
     [Integration]
     [Fact]
-    public async Task Fault03_A_placement_whose_input_is_cut_is_retried_over_a_new_connection()
+    public async Task A_placement_whose_input_is_cut_is_retried_over_a_new_connection()
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, byte[] sent) = await PlanAsync(host);
@@ -62,7 +62,7 @@ public sealed class DroppedConnectionTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Fault03_A_script_left_running_by_an_unnoticed_drop_is_stopped_and_cleaned_up_before_the_retry(string shell)
+    public async Task A_script_left_running_by_an_unnoticed_drop_is_stopped_and_cleaned_up_before_the_retry(string shell)
     {
         await using TestHost host = await WithOldFilesAsync(shell);
         (IReadOnlyList<StepChange> changes, HostState state, byte[] sent) = await PlanAsync(host);
@@ -87,7 +87,7 @@ public sealed class DroppedConnectionTests
     [InlineData(20)]
     [InlineData(60)]
     [InlineData(85)]
-    public async Task Fault03_A_placement_whose_response_is_cut_is_retried_with_the_same_result(int cut)
+    public async Task A_placement_whose_response_is_cut_is_retried_with_the_same_result(int cut)
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, _) = await PlanAsync(host);
@@ -103,7 +103,7 @@ public sealed class DroppedConnectionTests
 
     [Integration]
     [Fact]
-    public async Task Fault03_A_drop_in_every_attempt_fails_with_SshConnectionLost_and_keeps_the_old_files()
+    public async Task A_drop_in_every_attempt_fails_with_SshConnectionLost_and_keeps_the_old_files()
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, byte[] sent) = await PlanAsync(host);
@@ -128,7 +128,7 @@ public sealed class DroppedConnectionTests
 
     [Integration]
     [Fact]
-    public async Task Fault03_A_query_is_retried_but_a_script_that_may_have_changed_the_host_is_not()
+    public async Task A_query_is_retried_but_a_script_that_may_have_changed_the_host_is_not()
     {
         await using TestHost host = await WithOldFilesAsync();
         FaultySshConnector connector =
@@ -208,7 +208,7 @@ public sealed class DroppedConnectionTests
     }
 
     [Fact]
-    public async Task Fault22_Cancellation_interrupts_the_pause_between_attempts()
+    public async Task Cancellation_interrupts_the_pause_between_attempts()
     {
         FaultySshConnector connector = new(FakeSshTransport.Broken());
         await using HostSession session = await HostSession.OpenAsync(
@@ -223,7 +223,7 @@ public sealed class DroppedConnectionTests
 
     [Integration]
     [Fact]
-    public async Task Fault04_A_full_disk_at_any_file_is_reported_and_leaves_the_old_files_and_no_staging_directory()
+    public async Task A_full_disk_at_any_file_is_reported_and_leaves_the_old_files_and_no_staging_directory()
     {
         await using TestHost host = await WithOldFilesAsync();
         (IReadOnlyList<StepChange> changes, HostState state, _) = await PlanAsync(host);

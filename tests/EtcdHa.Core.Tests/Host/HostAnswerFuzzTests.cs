@@ -123,7 +123,7 @@ public sealed class HostAnswerFuzzTests
     }).Check(Seeded);
 
     [Fact]
-    public async Task Fault32_Garbage_around_a_response_does_not_change_the_parsed_result()
+    public async Task Garbage_around_a_response_does_not_change_the_parsed_result()
     {
         string[] garbage =
         [
@@ -149,7 +149,7 @@ public sealed class HostAnswerFuzzTests
     }
 
     [Fact]
-    public void Fault03_A_response_that_is_cut_or_damaged_at_any_byte_causes_only_module_exceptions()
+    public void A_response_that_is_cut_or_damaged_at_any_byte_causes_only_module_exceptions()
     {
         string text = "user|ubuntu|ubuntu|/home/ubuntu\npath|file|root:root|600|1764154000|" + new string('a', 64) + "\n";
         int position = 0;

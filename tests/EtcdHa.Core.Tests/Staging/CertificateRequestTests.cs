@@ -121,7 +121,7 @@ public sealed class CertificateRequestTests : IDisposable
     [Theory]
     [InlineData(EtcdKeyAlgorithm.EcdsaP256)]
     [InlineData(EtcdKeyAlgorithm.Rsa2048)]
-    public async Task Fault15_CSRs_signed_by_OpenSSL_give_a_complete_set_without_a_staged_CA_key(EtcdKeyAlgorithm algorithm)
+    public async Task CSRs_signed_by_OpenSSL_give_a_complete_set_without_a_staged_CA_key(EtcdKeyAlgorithm algorithm)
     {
         await OpenSsl.RequireAsync();
         EtcdTopology topology = _topology with { KeyAlgorithm = algorithm };
@@ -249,7 +249,7 @@ public sealed class CertificateRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault15_A_missing_CA_key_is_an_error_if_there_are_no_CSRs()
+    public async Task A_missing_CA_key_is_an_error_if_there_are_no_CSRs()
     {
         await _staging.Ca.EnsureAsync(_topology, Now, default);
         await _staging.Certificates(_topology, Infra0, Now).EnsureAsync(CertificateReplacement.None, default);

@@ -48,7 +48,7 @@ public sealed class StagedCaTests : IDisposable
 
     // Case 5.
     [Fact]
-    public async Task Fault15_A_CA_without_its_key_is_an_external_CA()
+    public async Task A_CA_without_its_key_is_an_external_CA()
     {
         await Ensure();
         File.Delete(_staging.CaKeyPath);
@@ -92,7 +92,7 @@ public sealed class StagedCaTests : IDisposable
 
     // The operator must decide on a new CA. The expired CA is kept until it is deleted, and then all certificates are reissued.
     [Fact]
-    public async Task Fault13_An_expired_CA_is_refused_for_every_member_and_a_new_CA_reissues_the_certificates()
+    public async Task An_expired_CA_is_refused_for_every_member_and_a_new_CA_reissues_the_certificates()
     {
         await Ensure();
         await _staging.Certificates(_topology, _topology.Members[0], Make.Now).EnsureAsync(CertificateReplacement.None, default);

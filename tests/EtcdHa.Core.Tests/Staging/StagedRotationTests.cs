@@ -160,7 +160,7 @@ public sealed class StagedRotationTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault39_A_CA_whose_key_is_lost_can_still_be_rotated()
+    public async Task A_CA_whose_key_is_lost_can_still_be_rotated()
     {
         await BuildAsync();
         File.Delete(_staging.CaKeyPath);

@@ -129,7 +129,7 @@ public sealed class WorkstationJournalTests
 
     [Integration]
     [Fact]
-    public async Task Fault24_A_second_run_from_the_same_staging_folder_is_refused_before_a_host_is_changed()
+    public async Task A_second_run_from_the_same_staging_folder_is_refused_before_a_host_is_changed()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();

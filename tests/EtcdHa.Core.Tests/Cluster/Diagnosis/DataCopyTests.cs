@@ -13,7 +13,7 @@ public sealed class DataCopyTests
     private static readonly RestoreRequest FromFolder = new([]) { SnapshotPath = "/prod/backup.db", IsSnapshotUnnamed = true };
 
     [Fact]
-    public void Fault76_Survivors_and_snapshots_are_listed_with_the_newest_data_first()
+    public void Survivors_and_snapshots_are_listed_with_the_newest_data_first()
     {
         ClusterFacts facts = ModelFacts.Of(new([Up, Wiped, Wiped]));
         EtcdSnapshot older = ModelFacts.Snapshot(facts.Topology, "older", 20), newer = ModelFacts.Snapshot(facts.Topology, "newer", 500);

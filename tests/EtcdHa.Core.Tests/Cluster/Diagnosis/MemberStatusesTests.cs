@@ -60,7 +60,7 @@ public sealed class MemberStatusesTests
     [Theory]
     [InlineData("discovery failed: couldn't find local name \"infra2\" in the initial cluster configuration")]
     [InlineData("discovery failed: error validating peerURLs {ClusterID:c Members:[]}: member count is unequal")]
-    public void Fault51_A_learner_with_a_wrong_initial_cluster_is_StartFailed_and_the_etcd_log_is_quoted(string log)
+    public void A_learner_with_a_wrong_initial_cluster_is_StartFailed_and_the_etcd_log_is_quoted(string log)
     {
         EtcdQuorumMember learner = DownEntry with { Name = "2", IsLearner = true };
 
@@ -71,7 +71,7 @@ public sealed class MemberStatusesTests
     }
 
     [Fact]
-    public void Fault53_A_removed_member_whose_host_keeps_starting_etcd_is_reported_as_Removed()
+    public void A_removed_member_whose_host_keeps_starting_etcd_is_reported_as_Removed()
     {
         EtcdMemberStatus found = MemberStatuses.Of(View(null, Host(2)), Member, null, "");
 
@@ -81,7 +81,7 @@ public sealed class MemberStatusesTests
     [Theory]
     [InlineData("tocommit(317) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?")]
     [InlineData("discovery failed: member 2 has already been bootstrapped")]
-    public void Fault54_A_member_whose_etcd_log_shows_wiped_data_is_reported_as_DataLost(string log)
+    public void A_member_whose_etcd_log_shows_wiped_data_is_reported_as_DataLost(string log)
     {
         EtcdMemberStatus found = MemberStatuses.Of(View(DownEntry, Host(2)), Member, DownEntry, log);
 

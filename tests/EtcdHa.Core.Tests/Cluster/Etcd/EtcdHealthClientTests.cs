@@ -82,7 +82,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task Fault46_A_leadership_transfer_to_a_hung_member_fails_and_one_to_another_member_succeeds()
+    public async Task A_leadership_transfer_to_a_hung_member_fails_and_one_to_another_member_succeeds()
     {
         EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(_ca);
@@ -212,7 +212,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     private static void ApproveRefusal(string error) => Wording.Approve(Regex.Replace(error, @" \([a-z ]+\)(?=:)", ""));
 
     [Fact]
-    public async Task Fault12_An_expired_server_certificate_is_reported_with_its_expiry_date()
+    public async Task An_expired_server_certificate_is_reported_with_its_expiry_date()
     {
         EtcdClientCredentials credentials = _ca.Client();
         await using TestEtcdCluster expired = await TestEtcdCluster.StartAsync(

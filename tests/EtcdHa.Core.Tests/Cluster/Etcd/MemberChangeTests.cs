@@ -29,7 +29,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
             (m, i) => new EtcdClusterMember($"{i}", m.Name, [m.PeerUrl(Topology)], [m.ClientUrl(Topology)], IsLearner: false))];
 
     [Fact]
-    public async Task Fault49_A_learner_addition_whose_response_is_lost_is_not_sent_again()
+    public async Task A_learner_addition_whose_response_is_lost_is_not_sent_again()
     {
         ClusterView added = await ChangeAsync(new LearnerAdded(NewUrl), EtcdQuorumAction.Add, MakeAndLose);
 
@@ -38,7 +38,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Fault50_A_promotion_whose_response_is_lost_is_not_sent_again()
+    public async Task A_promotion_whose_response_is_lost_is_not_sent_again()
     {
         Make(new LearnerAdded(NewUrl));
 
@@ -176,7 +176,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Fault80_Hashes_with_different_compact_revisions_do_not_count_as_inconsistent()
+    public async Task Hashes_with_different_compact_revisions_do_not_count_as_inconsistent()
     {
         Assert.Equal([Unknown, Unknown, Unknown], await CompareAsync((m, _) => new((uint)Newest(m), Newest(m), Newest(m))));
         int answers = 0;

@@ -299,7 +299,7 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task Fault46_If_a_member_does_not_accept_the_leadership_the_next_member_gets_it()
+    public async Task If_a_member_does_not_accept_the_leadership_the_next_member_gets_it()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -354,7 +354,7 @@ public sealed class QuorumGuardTests
         => new(id, name, [peerUrl], ["https://10.0.0.99:2379"], IsLearner: false);
 
     [Fact]
-    public async Task Fault77_A_defragmentation_that_would_take_too_long_is_refused_and_later_members_are_skipped()
+    public async Task A_defragmentation_that_would_take_too_long_is_refused_and_later_members_are_skipped()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();

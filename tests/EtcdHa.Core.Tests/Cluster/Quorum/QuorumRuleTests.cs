@@ -76,7 +76,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void Fault47_No_member_is_added_until_a_dead_member_has_been_removed()
+    public void No_member_is_added_until_a_dead_member_has_been_removed()
     {
         EtcdQuorumDecision add = Decide(View("NSS"), Add);
 
@@ -98,7 +98,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void Fault48_A_healthy_member_is_not_removed_while_another_member_is_dead()
+    public void A_healthy_member_is_not_removed_while_another_member_is_dead()
         => Wording.Approve(Decide(View("SSN"), Remove).ToString());
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed partial class QuorumRuleTests
     }
 
     [Fact]
-    public void Fault45_A_restart_waits_until_the_cluster_is_stable_or_the_quorum_loss_has_lasted()
+    public void A_restart_waits_until_the_cluster_is_stable_or_the_quorum_loss_has_lasted()
     {
         Assert.Equal((Wait, NotStable), Verdict(View("SSS") with { StableFor = TimeSpan.FromSeconds(4) }));
         Assert.Equal((Wait, NoStableLeader), Verdict(View("SSS") with { Leader = null }));

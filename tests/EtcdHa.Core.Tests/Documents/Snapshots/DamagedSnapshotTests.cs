@@ -13,7 +13,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     private static readonly byte[] ValidSnapshot = File.ReadAllBytes(Golden.PathOf("snapshots/3.5.30/snapshot.db"));
 
     [Fact]
-    public void Fault66_A_changed_byte_is_detected_at_any_position()
+    public void A_changed_byte_is_detected_at_any_position()
     {
         byte[] bytes = File.ReadAllBytes(Golden.PathOf("snapshots/small.db"));
         Assert.Equal(EtcdSnapshotIntegrity.Verified, Read(bytes).Integrity);
@@ -27,10 +27,10 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
 
     [Soak]
     [Fact]
-    public void Every_changed_byte_is_detected() => Fault66_A_changed_byte_is_detected_at_any_position();
+    public void Every_changed_byte_is_detected() => A_changed_byte_is_detected_at_any_position();
 
     [Fact]
-    public void Fault67_A_copied_database_is_reported_as_having_no_checksum()
+    public void A_copied_database_is_reported_as_having_no_checksum()
     {
         EtcdSnapshot read = Read(ValidSnapshot[..^SHA256.HashSizeInBytes]);
         Assert.Equal(EtcdSnapshotIntegrity.NoChecksum, read.Integrity);
@@ -50,7 +50,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     [InlineData(70, EtcdSnapshotFault.NotDatabase)]
     [InlineData(3 * Page, EtcdSnapshotFault.Truncated)]
     [InlineData((9 * Page) + 32, EtcdSnapshotFault.Truncated)]
-    public void Fault31_A_truncated_file_is_reported(int length, EtcdSnapshotFault fault)
+    public void A_truncated_file_is_reported(int length, EtcdSnapshotFault fault)
         => Assert.Equal(fault, Read(ValidSnapshot[..length]).Findings[^1].Fault);
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     [InlineData((4 * Page) + 16 + 8, 4, EtcdSnapshotFault.PageUsedTwice)] // The branch page is its own child.
     [InlineData((4 * Page) + 16 + 8, 99, EtcdSnapshotFault.PageOutOfRange)]
     [InlineData((4 * Page) + 16 + 4, 5000, EtcdSnapshotFault.PageMalformed)] // A key is longer than the page.
-    public void Fault31_A_damaged_page_is_reported_even_if_the_checksum_is_valid(int position, int value, EtcdSnapshotFault fault)
+    public void A_damaged_page_is_reported_even_if_the_checksum_is_valid(int position, int value, EtcdSnapshotFault fault)
     {
         byte[] bytes = [.. ValidSnapshot];
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(position), value);
@@ -73,7 +73,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Fault31_Random_damage_is_read_without_an_exception() => ReadDamaged(seed: 20261126, count: 500);
+    public void Random_damage_is_read_without_an_exception() => ReadDamaged(seed: 20261126, count: 500);
 
     [Soak]
     [Fact]

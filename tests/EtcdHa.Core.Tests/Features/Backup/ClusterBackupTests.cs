@@ -130,7 +130,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault65_A_failed_download_is_retried_from_the_next_member_and_leaves_no_partial_file()
+    public async Task A_failed_download_is_retried_from_the_next_member_and_leaves_no_partial_file()
     {
         await using TestCluster cluster = await StartAsync();
         int requested = 0;
@@ -176,7 +176,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault69_A_backup_stays_verified_after_a_later_compaction_but_not_after_a_hash_mismatch()
+    public async Task A_backup_stays_verified_after_a_later_compaction_but_not_after_a_hash_mismatch()
     {
         await using TestCluster cluster = await StartAsync();
         EtcdBackup later = await TakeAsync(

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Tests.Features.CaRotation;
 public sealed class ClientConnectionsTests
 {
     [Fact]
-    public void Fault38_An_unknown_client_is_reported_by_address_with_the_members_that_it_is_connected_to()
+    public void An_unknown_client_is_reported_by_address_with_the_members_that_it_is_connected_to()
     {
         IPAddress api = IPAddress.Parse("10.0.0.10");
         IPAddress stranger = IPAddress.Parse("10.0.0.50");

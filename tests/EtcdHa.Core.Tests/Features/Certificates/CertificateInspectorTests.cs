@@ -26,7 +26,7 @@ public sealed class CertificateInspectorTests : IDisposable
 
     // etcd reads other files than those at the kubeadm guide's paths. This imitates an etcd that was started before a renewal.
     [Fact]
-    public async Task Fault33_A_file_that_differs_from_the_served_certificate_is_reported_with_both_serial_numbers()
+    public async Task A_file_that_differs_from_the_served_certificate_is_reported_with_both_serial_numbers()
     {
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1);
         await using TestHost host = await HostAsync(etcd.Addresses[0]);
@@ -44,7 +44,7 @@ public sealed class CertificateInspectorTests : IDisposable
     }
 
     [Fact]
-    public async Task Fault34_An_expired_peer_certificate_is_detected_while_the_cluster_is_healthy()
+    public async Task An_expired_peer_certificate_is_detected_while_the_cluster_is_healthy()
     {
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca);
         (string certificate, string key) = _ca.Issue("infra0", [etcd.Addresses[0], "127.0.0.1"], DateTimeOffset.UtcNow.AddHours(-12));

@@ -63,7 +63,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault12_Expired_certificates_are_all_renewed_and_the_cluster_is_healthy_afterwards()
+    public async Task Expired_certificates_are_all_renewed_and_the_cluster_is_healthy_afterwards()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         EtcdTopology valid = cluster.Topology;
@@ -84,7 +84,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault34_A_restart_is_refused_until_the_expired_peer_certificate_is_renewed()
+    public async Task A_restart_is_refused_until_the_expired_peer_certificate_is_renewed()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdTopology valid = cluster.Topology;
@@ -107,7 +107,7 @@ public sealed class CertificateRenewalTests
 
     // The host has the new key and the old certificate, as after a power cut between the two writes.
     [Fact]
-    public async Task Fault35_A_renewal_fixes_a_mismatched_key_on_the_host_despite_an_incomplete_staging_folder()
+    public async Task A_renewal_fixes_a_mismatched_key_on_the_host_despite_an_incomplete_staging_folder()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdMember member = cluster.Topology.Members[0];
@@ -126,7 +126,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault36_A_renewal_is_refused_if_the_peer_certificate_would_lack_the_source_address_of_its_host()
+    public async Task A_renewal_is_refused_if_the_peer_certificate_would_lack_the_source_address_of_its_host()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         cluster[1].Install("ip", "echo 'x dev eth1 src 10.9.0.6 uid 0 '");
@@ -200,7 +200,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault13_With_an_expired_CA_the_renewal_is_refused_before_any_host_is_queried()
+    public async Task With_an_expired_CA_the_renewal_is_refused_before_any_host_is_queried()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         Directory.Delete(cluster.StagingPath, recursive: true);
@@ -216,7 +216,7 @@ public sealed class CertificateRenewalTests
 
     [Fact]
     [Soak]
-    public async Task Fault13_A_rotation_replaces_an_expired_CA_and_all_members_become_healthy()
+    public async Task A_rotation_replaces_an_expired_CA_and_all_members_become_healthy()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         await cluster.ExpireCaAsync();
@@ -231,7 +231,7 @@ public sealed class CertificateRenewalTests
     }
 
     [Fact]
-    public async Task Fault40_Without_the_CA_key_CSRs_are_created_and_the_next_run_copies_the_signed_certificates()
+    public async Task Without_the_CA_key_CSRs_are_created_and_the_next_run_copies_the_signed_certificates()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
         EtcdMember member = cluster.Topology.Members[0];

@@ -148,7 +148,7 @@ public sealed class ClusterPlannerTests
 
     // The staging folder is the wrong one, or was lost. Certificates from a new CA would break the running cluster.
     [Fact]
-    public async Task Fault14_Planning_fails_if_a_host_has_a_CA_and_the_staging_folder_has_none()
+    public async Task Planning_fails_if_a_host_has_a_CA_and_the_staging_folder_has_none()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await TakeSingleStepsAsync(cluster);

@@ -152,7 +152,7 @@ public sealed class InstallProcedureTests
         => A_run_that_is_interrupted_at_a_step_is_finished_by_running_the_same_plan_again(after);
 
     [Fact]
-    public async Task Fault02_A_host_that_fails_half_way_gets_no_manifest_and_the_next_run_finishes_it()
+    public async Task A_host_that_fails_half_way_gets_no_manifest_and_the_next_run_finishes_it()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();

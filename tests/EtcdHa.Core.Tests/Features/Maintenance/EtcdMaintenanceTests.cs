@@ -19,7 +19,7 @@ public sealed class EtcdMaintenanceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Fault29_A_full_database_is_compacted_and_defragmented_and_accepts_writes_again()
+    public async Task A_full_database_is_compacted_and_defragmented_and_accepts_writes_again()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
         EtcdTopology topology = cluster.Topology;
@@ -75,7 +75,7 @@ public sealed class EtcdMaintenanceTests
 
     [Fact]
     [Soak]
-    public async Task Fault78_A_database_that_stays_full_keeps_its_alarm_and_a_snapshot_shows_what_fills_it()
+    public async Task A_database_that_stays_full_keeps_its_alarm_and_a_snapshot_shows_what_fills_it()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: $"--quota-backend-bytes={Quota}");
         EtcdTopology topology = cluster.Topology;
@@ -110,7 +110,7 @@ public sealed class EtcdMaintenanceTests
     }
 
     [Fact]
-    public async Task Fault79_A_corrupt_member_is_named_and_the_alarm_stays_and_only_that_member_may_be_removed()
+    public async Task A_corrupt_member_is_named_and_the_alarm_stays_and_only_that_member_may_be_removed()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(arguments: "--experimental-corrupt-check-time=1s");
         EtcdTopology topology = cluster.Topology;

@@ -41,7 +41,7 @@ public sealed class ClusterMembershipTests
     }
     // Each move is valid by itself, but if all addresses change at once, no member finds its peers.
     [Fact]
-    public async Task Fault57_A_membership_change_is_refused_while_another_run_holds_the_host_locks()
+    public async Task A_membership_change_is_refused_while_another_run_holds_the_host_locks()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
@@ -58,7 +58,7 @@ public sealed class ClusterMembershipTests
     }
 
     [Fact]
-    public async Task Fault56_A_move_is_refused_before_the_member_list_changes_if_one_peer_cannot_reach_the_new_address()
+    public async Task A_move_is_refused_before_the_member_list_changes_if_one_peer_cannot_reach_the_new_address()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync(3);
         await using ClusterHosts hosts = cluster.Connections();

@@ -8,7 +8,7 @@ public sealed class ClockTests
     private static readonly DateTimeOffset QueriedAt = DateTimeOffset.FromUnixTimeSeconds(1_764_150_000);
 
     [Fact]
-    public void Fault08_The_clock_offset_is_corrected_for_the_round_trip_time()
+    public void The_clock_offset_is_corrected_for_the_round_trip_time()
     {
         // The host is 10 s ahead; 0.25 s there, 3 s at work, 0.25 s back.
         ClockSample? sample = ClockSample.Of(QueriedAt, QueriedAt.AddSeconds(3.5), ["1764150010.250000000", "1764150013.250000000"]);
@@ -16,7 +16,7 @@ public sealed class ClockTests
     }
 
     [Fact]
-    public void Fault08_Asymmetric_latency_stays_within_the_uncertainty_of_the_offset()
+    public void Asymmetric_latency_stays_within_the_uncertainty_of_the_offset()
     {
         ClockSample? sample = ClockSample.Of(QueriedAt, QueriedAt.AddSeconds(4), ["1764150003.000000000", "1764150004.000000000"]);
         Assert.Equal(new(TimeSpan.FromSeconds(1.5), TimeSpan.FromSeconds(1.5)), sample);
@@ -41,7 +41,7 @@ public sealed class ClockTests
     public void Missing_or_invalid_times_give_no_sample(params string[] times) => Assert.Null(ClockSample.Of(QueriedAt, QueriedAt, times));
 
     [Fact]
-    public void Fault08_Only_the_host_whose_clock_is_ten_minutes_ahead_fails()
+    public void Only_the_host_whose_clock_is_ten_minutes_ahead_fails()
     {
         IReadOnlyList<IReadOnlyList<CheckResult>> results = ClockCheck.Evaluate([At(0.1), At(600), At(-0.1)]);
         ApproveFindings(Lines(results[0]), EtcdCheckSeverity.Passed);
@@ -58,11 +58,11 @@ public sealed class ClockTests
     [InlineData(30.04, EtcdCheckSeverity.Warning)]
     [InlineData(30.06, EtcdCheckSeverity.Error)]
     [InlineData(-30.06, EtcdCheckSeverity.Error)]
-    public void Fault08_A_skew_above_one_second_is_a_warning_and_above_thirty_seconds_an_error(double skew, EtcdCheckSeverity expected)
+    public void A_skew_above_one_second_is_a_warning_and_above_thirty_seconds_an_error(double skew, EtcdCheckSeverity expected)
         => Assert.Equal(expected, ClockCheck.Evaluate([At(0), At(skew), At(0)])[1][0].Severity);
 
     [Fact]
-    public void Fault08_A_wrong_workstation_clock_is_a_warning_on_every_host_and_not_an_error()
+    public void A_wrong_workstation_clock_is_a_warning_on_every_host_and_not_an_error()
     {
         IReadOnlyList<IReadOnlyList<CheckResult>> results = ClockCheck.Evaluate([At(-300), At(-300.2), null]);
         Assert.All(results.Take(2), r => Assert.Equal(("workstation", EtcdCheckSeverity.Warning), (r[1].Target, r[1].Severity)));

@@ -13,19 +13,19 @@ public sealed class DataDirectoryCheckTests
     [InlineData("data|absent", EtcdCheckSeverity.Passed, EtcdDataOwner.None)]
     [InlineData("data|empty", EtcdCheckSeverity.Passed, EtcdDataOwner.None)]
     [InlineData("data|member", EtcdCheckSeverity.Error, EtcdDataOwner.Unknown)]
-    public void Fault09_An_absent_or_empty_data_directory_passes_and_unreadable_data_is_an_error(
+    public void An_absent_or_empty_data_directory_passes_and_unreadable_data_is_an_error(
         string lines, EtcdCheckSeverity severity, EtcdDataOwner owner)
         => Assert.Equal((severity, owner), Judge(lines));
 
     [Fact]
-    public void Fault09_The_data_of_the_same_member_passes_with_a_manifest_and_is_informational_without_one()
+    public void The_data_of_the_same_member_passes_with_a_manifest_and_is_informational_without_one()
     {
         Assert.Equal((EtcdCheckSeverity.Passed, EtcdDataOwner.ThisMember), Judge(Member, isBuilt: true));
         Assert.Equal((EtcdCheckSeverity.Information, EtcdDataOwner.ThisMember), Judge(Member));
     }
 
     [Fact]
-    public void Fault09_Data_of_another_member_or_cluster_never_passes()
+    public void Data_of_another_member_or_cluster_never_passes()
     {
         Assert.Equal(
             (EtcdCheckSeverity.Error, EtcdDataOwner.AnotherCluster),
@@ -38,14 +38,14 @@ public sealed class DataDirectoryCheckTests
     }
 
     [Fact]
-    public void Fault09_Unreadable_data_of_a_member_in_its_first_start_is_only_a_warning()
+    public void Unreadable_data_of_a_member_in_its_first_start_is_only_a_warning()
         => Assert.Equal((EtcdCheckSeverity.Warning, EtcdDataOwner.Unknown), Judge("data|member", isBuilt: true));
 
     [Theory]
     [InlineData(false, EtcdStaleData.MoveAside, EtcdCheckSeverity.Information)]
     [InlineData(false, EtcdStaleData.Adopt, EtcdCheckSeverity.Error)]
     [InlineData(true, EtcdStaleData.MoveAside, EtcdCheckSeverity.Error)]
-    public void Fault09_Data_of_another_cluster_is_not_an_error_if_it_will_be_moved_aside(
+    public void Data_of_another_cluster_is_not_an_error_if_it_will_be_moved_aside(
         bool isBuilt, EtcdStaleData how, EtcdCheckSeverity severity)
         => Assert.Equal(
             (severity, EtcdDataOwner.AnotherCluster), Judge(Member, t => t with { InitialClusterToken = "next" }, isBuilt, how));

@@ -18,12 +18,12 @@ public sealed class DiskCheckTests
     [InlineData("10000000|4096|999|600000", EtcdCheckSeverity.Warning)]
     [InlineData("10000000|4096|0|0", EtcdCheckSeverity.Passed)] // btrfs reports no inode counts.
     [InlineData("?|?|?|?", EtcdCheckSeverity.Warning)]
-    public void Fault04_Too_few_free_bytes_or_inodes_in_the_data_directory_are_a_warning_or_an_error(
+    public void Too_few_free_bytes_or_inodes_in_the_data_directory_are_a_warning_or_an_error(
         string stat, EtcdCheckSeverity severity)
         => ApproveFinding(severity, Line(Space($"space|{stat}|/var/lib/etcd")));
 
     [Fact]
-    public void Fault04_The_required_space_depends_on_the_quota_and_existing_member_data_counts_toward_it()
+    public void The_required_space_depends_on_the_quota_and_existing_member_data_counts_toward_it()
     {
         string reported = "space|2000000|4096|500000|600000|/var/lib/etcd"; // 7.6 GiB
         Assert.StartsWith("Passed", Line(Space(reported)), StringComparison.Ordinal);
@@ -55,7 +55,7 @@ public sealed class DiskCheckTests
     [InlineData("mkdir: cannot create directory '/etc/kubernetes/.etcdha.1': Operation not permitted", EtcdCheckSeverity.Error)]
     [InlineData("sh: 1: printf: I/O error", EtcdCheckSeverity.Error)]
     [InlineData("failed", EtcdCheckSeverity.Error)]
-    public void Fault05_A_path_that_is_not_writable_is_an_error_with_a_remedy(string reported, EtcdCheckSeverity severity)
+    public void A_path_that_is_not_writable_is_an_error_with_a_remedy(string reported, EtcdCheckSeverity severity)
     {
         CheckResult result = new WritablePathCheck()
             .Evaluate(Subject(), Facts($"writable|{reported}|/etc/kubernetes"))
@@ -77,7 +77,7 @@ public sealed class DiskCheckTests
     }
 
     [Fact]
-    public void Fault21_A_slow_disk_is_a_warning_and_an_error_if_one_write_in_ten_exceeds_a_heartbeat()
+    public void A_slow_disk_is_a_warning_and_an_error_if_one_write_in_ten_exceeds_a_heartbeat()
     {
         ApproveFinding(EtcdCheckSeverity.Passed, Line(Latency(98, 0.001, 0.010, 0.9)));
         ApproveFinding(EtcdCheckSeverity.Warning, Line(Latency(98, 0.001, 0.0101, 0.9)));

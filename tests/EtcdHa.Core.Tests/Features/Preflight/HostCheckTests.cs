@@ -88,7 +88,7 @@ public sealed class HostCheckTests
     [InlineData("kubeadm|v1.31.4", EtcdManifestGenerator.Kubeadm, EtcdCheckSeverity.Warning)]
     [InlineData("kubeadm|v1.31.4", EtcdManifestGenerator.Native, EtcdCheckSeverity.Information)]
     [InlineData("kubeadm|", EtcdManifestGenerator.Kubeadm, EtcdCheckSeverity.Warning)]
-    public void Fault27_A_missing_or_mismatched_kubeadm_is_a_problem_only_if_it_generates_the_manifest(
+    public void A_missing_or_mismatched_kubeadm_is_a_problem_only_if_it_generates_the_manifest(
         string lines, EtcdManifestGenerator generator, EtcdCheckSeverity severity)
         => ApproveFinding(severity, Only(new KubeadmCheck(), lines, subject: Subject(new(generator))));
 
@@ -161,7 +161,7 @@ public sealed class HostCheckTests
 
     [Theory]
     [MemberData(nameof(Kubelets))]
-    public void Fault26_A_missing_or_masked_or_crashing_kubelet_is_an_error_and_a_version_skew_is_a_warning(
+    public void A_missing_or_masked_or_crashing_kubelet_is_an_error_and_a_version_skew_is_a_warning(
         string lines, bool isRunning, string loadState, bool isConfigured, EtcdCheckSeverity[] severities)
     {
         UnitState unit = (isRunning ? Running : Looping) with { LoadState = loadState };
@@ -184,7 +184,7 @@ public sealed class HostCheckTests
             + "containerd-config|disabled_plugins = [\"cri\"]",
         EtcdCheckSeverity.Error)]
     [InlineData("kubelet|v1.33.13\nsocket|docker|/run/docker.sock", EtcdCheckSeverity.Error)]
-    public void Fault26_A_container_runtime_that_the_kubelet_cannot_use_is_an_error(string lines, EtcdCheckSeverity severity)
+    public void A_container_runtime_that_the_kubelet_cannot_use_is_an_error(string lines, EtcdCheckSeverity severity)
         => ApproveFinding(severity, Only(new RuntimeCheck(), lines));
 
     private const string KubeletFile = "\nkubelet-file|/var/lib/kubelet/config.yaml\nkubelet-field|cgroupDriver|";
@@ -200,7 +200,7 @@ public sealed class HostCheckTests
     [InlineData("containerd-config|SystemdCgroup = true" + KubeletFile, null, EtcdCheckSeverity.Error)]
     [InlineData("kubelet-flag|--cgroup-driver|systemd" + KubeletFile + "cgroupfs", null, EtcdCheckSeverity.Error)]
     [InlineData("containerd-config|SystemdCgroup = true", "cgroupfs", EtcdCheckSeverity.Error)]
-    public void Fault26_Different_cgroup_drivers_in_the_kubelet_and_the_runtime_are_an_error(
+    public void Different_cgroup_drivers_in_the_kubelet_and_the_runtime_are_an_error(
         string lines, string? requested, EtcdCheckSeverity severity)
     {
         CheckResult[] results = [.. new RuntimeCheck()
@@ -233,12 +233,12 @@ public sealed class HostCheckTests
     [InlineData(
         "folder|\nforeign|/etc/kubernetes/manifests/etcd.yaml.bak\nforeign-etcd|/etc/kubernetes/manifests/etcd.yaml.bak",
         EtcdCheckSeverity.Error)]
-    public void Fault11_A_second_etcd_manifest_in_the_manifest_folder_is_an_error_and_other_files_are_a_warning(
+    public void A_second_etcd_manifest_in_the_manifest_folder_is_an_error_and_other_files_are_a_warning(
         string lines, EtcdCheckSeverity severity)
         => ApproveFindings(Lines(new ManifestCheck().Evaluate(Subject(), Facts(lines))), EtcdCheckSeverity.Passed, severity);
 
     [Fact]
-    public void Fault11_A_manifest_that_differs_is_a_warning_and_a_directory_in_its_place_is_an_error()
+    public void A_manifest_that_differs_is_a_warning_and_a_directory_in_its_place_is_an_error()
     {
         CheckSubject subject = Subject();
         string own = EtcdManifest.Write(subject.Topology, subject.Member);

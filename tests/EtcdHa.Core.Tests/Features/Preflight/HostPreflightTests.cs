@@ -51,7 +51,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Fault05_A_read_only_etc_is_reported_by_path_and_the_other_paths_pass(string shell)
+    public async Task A_read_only_etc_is_reported_by_path_and_the_other_paths_pass(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         Directory.CreateDirectory(host["/etc/kubernetes/manifests"]);
@@ -69,7 +69,7 @@ public sealed class HostPreflightTests : PreflightTest
     [Theory]
     [InlineData("size=2m", " 2 MiB")]
     [InlineData("size=8g,nr_inodes=20", " 8 GiB| 19 ")]
-    public async Task Fault04_A_full_disk_is_found_by_bytes_and_by_inodes(string options, string free)
+    public async Task A_full_disk_is_found_by_bytes_and_by_inodes(string options, string free)
     {
         await using TestHost host = await TestHost.CreateAsync();
         Directory.CreateDirectory(host["/var/lib/etcd"]);
@@ -85,7 +85,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Fault17_A_port_in_use_is_reported_with_its_process_and_the_process_keeps_running(string shell)
+    public async Task A_port_in_use_is_reported_with_its_process_and_the_process_keeps_running(string shell)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost host = await TestHost.CreateAsync(shell);
@@ -108,7 +108,7 @@ public sealed class HostPreflightTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault17_A_port_in_use_is_detected_without_ss()
+    public async Task A_port_in_use_is_detected_without_ss()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Around("for ss in /usr/bin/ss /bin/ss; do [ ! -e $ss ] || mount --bind /dev/null $ss; done");
@@ -121,7 +121,7 @@ public sealed class HostPreflightTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault09_The_data_of_another_cluster_is_an_error_with_its_member_ID_and_cluster_ID()
+    public async Task The_data_of_another_cluster_is_an_error_with_its_member_ID_and_cluster_ID()
     {
         await using TestHost host = await TestHost.CreateAsync();
         Directory.CreateDirectory(host["/var/lib/etcd/member/wal"]);
@@ -135,7 +135,7 @@ public sealed class HostPreflightTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault14_The_CA_of_another_cluster_is_an_error_and_missing_certificate_files_are_a_warning()
+    public async Task The_CA_of_another_cluster_is_an_error_and_missing_certificate_files_are_a_warning()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write("/etc/kubernetes/pki/etcd/ca.crt", Make.Ca().Pem);
@@ -157,7 +157,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [MemberData(nameof(Shells))]
-    public async Task Fault11_Files_in_the_manifest_folder_are_classified_and_hidden_files_are_ignored(string shell)
+    public async Task Files_in_the_manifest_folder_are_classified_and_hidden_files_are_ignored(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         EtcdTopology cluster = NewCluster();

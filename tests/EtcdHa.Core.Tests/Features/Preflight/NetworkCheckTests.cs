@@ -29,11 +29,11 @@ public sealed class NetworkCheckTests
         EtcdCheckSeverity.Passed)]
     [InlineData(
         "sockets|\nss|LISTEN 0 1 127.0.0.1:2379 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", EtcdCheckSeverity.Passed)]
-    public void Fault17_A_port_that_another_process_uses_on_the_member_address_is_an_error(string lines, EtcdCheckSeverity severity)
+    public void A_port_that_another_process_uses_on_the_member_address_is_an_error(string lines, EtcdCheckSeverity severity)
         => ApproveFinding(severity, Line(Ports(lines).First()));
 
     [Fact]
-    public void Fault17_A_second_etcd_is_reported_with_its_data_directory()
+    public void A_second_etcd_is_reported_with_its_data_directory()
     {
         CheckResult[] results = [.. Ports(
             "sockets|\nss|LISTEN 0 4096 127.0.0.1:2381 0.0.0.0:* users:((\"etcd\",pid=7,fd=9))\nprocess|7|etcd.service|etcd\n"
@@ -100,7 +100,7 @@ public sealed class NetworkCheckTests
     [InlineData("124|", null, EtcdCheckSeverity.Information)]
     [InlineData("0|", null, EtcdCheckSeverity.Passed)]
     [InlineData("no-tool|", true, EtcdCheckSeverity.Information)]
-    public void Fault16_A_blocked_port_of_another_member_is_an_error(string answer, bool? isListening, EtcdCheckSeverity severity)
+    public void A_blocked_port_of_another_member_is_an_error(string answer, bool? isListening, EtcdCheckSeverity severity)
     {
         EtcdTopology topology = Samples.Guide();
         CheckResult result = Assert.Single(ReachabilityCheck.Evaluate(
@@ -112,7 +112,7 @@ public sealed class NetworkCheckTests
     }
 
     [Fact]
-    public void Fault16_The_remedy_names_the_port_and_both_hosts_and_a_missing_result_is_a_warning()
+    public void The_remedy_names_the_port_and_both_hosts_and_a_missing_result_is_a_warning()
     {
         EtcdMember[] members = [.. Samples.Guide().Members];
         CheckResult[] results = [.. ReachabilityCheck.Evaluate(
@@ -140,7 +140,7 @@ public sealed class NetworkCheckTests
         EtcdCheckSeverity.Warning)]
     [InlineData("image|\nregistry|no-tool|", EtcdCheckSeverity.Warning)]
     [InlineData("", EtcdCheckSeverity.Warning)]
-    public void Fault25_A_missing_image_is_a_warning_unless_its_registry_is_reachable(string answer, EtcdCheckSeverity severity)
+    public void A_missing_image_is_a_warning_unless_its_registry_is_reachable(string answer, EtcdCheckSeverity severity)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
         CheckSubject subject = Subject(change: t => t with { ImageTag = "3.5.24-0" });
@@ -186,7 +186,7 @@ public sealed class NetworkCheckTests
     }
 
     [Fact]
-    public void Fault25_The_image_is_not_checked_without_an_image_tool_or_with_an_ambiguous_runtime()
+    public void The_image_is_not_checked_without_an_image_tool_or_with_an_ambiguous_runtime()
     {
         HostAnswer noTool = Facts("kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock");
         Assert.Equal(

@@ -13,7 +13,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Fault16_Every_port_of_every_host_accepts_connections_during_the_check_and_is_closed_afterwards(string shell)
+    public async Task Every_port_of_every_host_accepts_connections_during_the_check_and_is_closed_afterwards(string shell)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/systemd-socket-activate"), "systemd-socket-activate is not installed");
         await using TestHost one = await TestHost.CreateAsync(shell);
@@ -51,7 +51,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault08_A_clock_ten_minutes_ahead_is_found_against_the_other_hosts()
+    public async Task A_clock_ten_minutes_ahead_is_found_against_the_other_hosts()
     {
         await using TestHost one = await TestHost.CreateAsync();
         await using TestHost other = await TestHost.CreateAsync();
@@ -72,7 +72,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
     }
 
     [Fact]
-    public async Task Fault01_An_SSH_or_sudo_failure_is_one_error_row_and_the_other_hosts_are_fully_checked()
+    public async Task An_SSH_or_sudo_failure_is_one_error_row_and_the_other_hosts_are_fully_checked()
     {
         await using TestHost passed = await TestHost.CreateAsync();
         await using TestHost closed = await TestHost.CreateAsync();

@@ -20,7 +20,7 @@ public sealed class ClusterRestoreTests
 
     [Integration]
     [Fact]
-    public async Task Fault72_A_cluster_that_regains_its_quorum_during_the_prompt_is_not_stopped()
+    public async Task A_cluster_that_regains_its_quorum_during_the_prompt_is_not_stopped()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         int[] away = [1, 2];

@@ -79,7 +79,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
     [Fact]
     [Soak]
-    public async Task Fault75_A_restore_that_cannot_bump_the_revision_is_refused_before_any_stop_unless_it_is_allowed()
+    public async Task A_restore_that_cannot_bump_the_revision_is_refused_before_any_stop_unless_it_is_allowed()
     {
         await BuildAsync(canRaiseRevision: false);
 

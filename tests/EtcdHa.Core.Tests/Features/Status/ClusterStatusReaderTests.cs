@@ -19,7 +19,7 @@ namespace EtcdHa.Core.Tests.Features.Status;
 public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task Fault81_A_healthy_cluster_is_Ok_beside_99_that_hang_or_are_down_or_give_wrong_responses()
+    public async Task A_healthy_cluster_is_Ok_beside_99_that_hang_or_are_down_or_give_wrong_responses()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
         EtcdTopology real = cluster.Topology with { Name = "real" };

@@ -123,7 +123,7 @@ public sealed class MemberRemoverTests
     }
 
     [Fact]
-    public async Task Fault41_An_etcd_that_does_not_stop_keeps_its_certificates_and_data_and_the_next_run_finishes()
+    public async Task An_etcd_that_does_not_stop_keeps_its_certificates_and_data_and_the_next_run_finishes()
     {
         await using TestHost host = await BuiltAsync();
         host.Unit(active: "inactive", sub: "dead");

@@ -16,7 +16,7 @@ public sealed class ClusterUpgradeTests
     };
 
     [Fact]
-    public void Fault59_One_member_below_the_required_patch_release_adds_that_release_to_the_upgrade_path()
+    public void One_member_below_the_required_patch_release_adds_that_release_to_the_upgrade_path()
     {
         var update = new ClusterUpgrade(View("3.5.16", "3.5.32", "3.5.32"), UpgradePath.Desired(Topology, "3.6.14", null), "/staging");
 
@@ -27,7 +27,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void Fault60_An_argument_that_the_new_etcd_does_not_know_blocks_the_upgrade()
+    public void An_argument_that_the_new_etcd_does_not_know_blocks_the_upgrade()
     {
         EtcdTopology old = Topology with { KubernetesVersion = "v1.30.14", ImageTag = "3.4.23-0", ExtraArgs = [new("debug=true")] };
         var update = new ClusterUpgrade(View(old, "3.4.23", "3.4.23", "3.4.23"), UpgradePath.Desired(old, "3.5.30", null), "/staging");
@@ -38,7 +38,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Fact]
-    public void Fault64_The_previous_minor_version_is_refused_once_no_member_runs_it()
+    public void The_previous_minor_version_is_refused_once_no_member_runs_it()
     {
         EtcdTopology desired = UpgradePath.Desired(Topology, "3.4.23", null);
         Assert.Equal(
@@ -56,7 +56,7 @@ public sealed class ClusterUpgradeTests
     [InlineData("3.6.14", "3.5.16", true, "3.5.16")] // 3.5.16 is too old for a later upgrade to 3.6.
     [InlineData("3.6.14", "3.4.23", true, "-Downgrade")]
     [InlineData("3.5.33", "3.4.23", true, "snapshot")]
-    public void Fault64_A_downgrade_needs_the_Downgrade_switch_and_etcd_3_6_and_goes_back_one_minor_version(
+    public void A_downgrade_needs_the_Downgrade_switch_and_etcd_3_6_and_goes_back_one_minor_version(
         string now, string desired, bool mayDowngrade, string? remedy)
     {
         EtcdTopology topology = Topology with { ImageTag = now + "-0" };

@@ -46,7 +46,7 @@ public sealed class DataOwnershipTests
     }
 
     [Fact]
-    public void Fault09_Data_with_another_token_on_the_same_addresses_belongs_to_another_cluster()
+    public void Data_with_another_token_on_the_same_addresses_belongs_to_another_cluster()
     {
         DataOwnership ownership = OwnershipOf(Cluster with { InitialClusterToken = "next-build" }, 0, DataOnHost);
         Assert.Equal(EtcdDataOwner.AnotherCluster, ownership.Owner);
@@ -54,7 +54,7 @@ public sealed class DataOwnershipTests
     }
 
     [Fact]
-    public void Fault09_Data_with_the_default_token_is_recognized_with_a_note_that_its_IDs_are_not_unique()
+    public void Data_with_the_default_token_is_recognized_with_a_note_that_its_IDs_are_not_unique()
     {
         EtcdTopology guide = Samples.Guide() with { Members = [Cluster.Members[0]] };
         WalMetadata ids = new(EtcdIds.MemberId(guide, guide.Members[0]), EtcdIds.ClusterId(guide));

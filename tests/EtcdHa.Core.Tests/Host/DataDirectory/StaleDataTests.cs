@@ -18,7 +18,7 @@ public sealed class StaleDataTests
     private static readonly EtcdTopology Another = Own with { InitialClusterToken = "another" };
 
     [Fact]
-    public async Task Fault09_Data_of_another_cluster_is_refused_with_both_IDs_and_nothing_is_changed()
+    public async Task Data_of_another_cluster_is_refused_with_both_IDs_and_nothing_is_changed()
     {
         await using TestHost host = await WithDataAsync();
         string before = host.Snapshot();
@@ -33,7 +33,7 @@ public sealed class StaleDataTests
     }
 
     [Fact]
-    public async Task Fault09_MoveAside_preserves_the_old_data_and_leaves_an_empty_data_directory()
+    public async Task MoveAside_preserves_the_old_data_and_leaves_an_empty_data_directory()
     {
         await using TestHost host = await WithDataAsync();
 

@@ -101,7 +101,7 @@ public sealed class HostLockTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Fault24_A_second_run_fails_immediately_and_names_the_lock_holder(string shell)
+    public async Task A_second_run_fails_immediately_and_names_the_lock_holder(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         await using HostSession first = await host.OpenAsync(First);
@@ -120,7 +120,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task Fault24_Exactly_one_of_many_concurrent_runs_gets_the_lock_and_the_others_name_it()
+    public async Task Exactly_one_of_many_concurrent_runs_gets_the_lock_and_the_others_name_it()
     {
         await using TestHost host = await TestHost.CreateAsync();
         HostSession[] sessions = [.. await Task.WhenAll(Enumerable.Range(0, 8).Select(i => host.OpenAsync($"run-{i}")))];
@@ -149,7 +149,7 @@ public sealed class HostLockTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task Fault23_An_expired_lock_is_taken_over_with_a_warning_and_a_cleanup_and_the_old_run_stops(string shell)
+    public async Task An_expired_lock_is_taken_over_with_a_warning_and_a_cleanup_and_the_old_run_stops(string shell)
     {
         await using TestHost host = await TestHost.CreateAsync(shell);
         await using HostSession first = await host.OpenAsync(First, Short);
@@ -173,7 +173,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task Fault23_Leftovers_of_an_interrupted_run_are_removed_even_if_no_change_is_needed()
+    public async Task Leftovers_of_an_interrupted_run_are_removed_even_if_no_change_is_needed()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First, Short);
@@ -351,7 +351,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task Fault22_The_next_run_warns_about_a_cancelled_step()
+    public async Task The_next_run_warns_about_a_cancelled_step()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using (HostSession first = await host.OpenAsync(First))
@@ -369,7 +369,7 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task Fault22_Cancelling_a_step_releases_the_lock_before_the_session_is_closed()
+    public async Task Cancelling_a_step_releases_the_lock_before_the_session_is_closed()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First);

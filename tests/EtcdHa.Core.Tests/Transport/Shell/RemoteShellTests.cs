@@ -39,7 +39,7 @@ public sealed class RemoteShellTests
     [Integration]
     [Theory]
     [MemberData(nameof(LoginAndScriptShells))]
-    public async Task Fault32_A_script_and_its_inputs_arrive_unchanged_under_any_login_shell(string login, string inner, bool asRoot)
+    public async Task A_script_and_its_inputs_arrive_unchanged_under_any_login_shell(string login, string inner, bool asRoot)
     {
         await using LocalShellTransport transport = Local(login, inner);
         byte[] secret = [.. Enumerable.Range(0, 3000).Select(i => (byte)(i * 7))];
@@ -142,7 +142,7 @@ public sealed class RemoteShellTests
     }
 
     [Fact]
-    public async Task Fault32_Output_of_login_scripts_is_ignored()
+    public async Task Output_of_login_scripts_is_ignored()
     {
         FakeSshTransport transport = new((command, _) => Task.FromResult(
             FakeSshTransport.Framed(command, 0, "answer", "warning", "Welcome!\nlast login: 1 begin\n")));

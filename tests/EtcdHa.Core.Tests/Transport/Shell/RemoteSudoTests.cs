@@ -72,7 +72,7 @@ public sealed class RemoteSudoTests
     [InlineData("/usr/bin/busybox", "Sorry, try again.")]
     [InlineData("/usr/bin/dash", "Your mind just hasn't been the same since the electro-shock, has it?")]
     [InlineData("/usr/bin/dash", "sudo: Authentication failed, try again.")]
-    public async Task Fault06_A_wrong_password_is_tried_once_and_nothing_runs(string inner, string sudoMessage)
+    public async Task A_wrong_password_is_tried_once_and_nothing_runs(string inner, string sudoMessage)
     {
         await using LocalShellTransport transport = Host(
             Sudo.Replace("Sorry, try again.", sudoMessage.Replace("'", "'\\''", StringComparison.Ordinal), StringComparison.Ordinal),
@@ -93,7 +93,7 @@ public sealed class RemoteSudoTests
 
     [Integration]
     [Fact]
-    public async Task Fault06_A_rejected_password_is_not_sent_again_for_the_next_script()
+    public async Task A_rejected_password_is_not_sent_again_for_the_next_script()
     {
         await using LocalShellTransport transport = Host(Sudo, "/usr/bin/dash", "/usr/bin/dash");
         await File.WriteAllTextAsync(Path.Combine(transport.Home, "password"), "another", TestContext.Current.CancellationToken);

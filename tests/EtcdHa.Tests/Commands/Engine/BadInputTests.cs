@@ -37,7 +37,7 @@ public sealed class BadInputTests : CommandTest
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ExtraArgs name=x", "ExtraArgConflict", "name")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-IdentityFile Env:/x", "PathNotFileSystem", "Env:/x")]
     [InlineData("@()", "", "TopologyHasNoMembers", "")]
-    public void Fault28_An_invalid_topology_is_refused_before_anything_is_written(
+    public void An_invalid_topology_is_refused_before_anything_is_written(
         string members, string arguments, string errorId, string named) =>
         Expect($"{members} | New-EtcdTopology {arguments}", errorId, "NewEtcdTopology", named);
 
@@ -77,7 +77,7 @@ public sealed class BadInputTests : CommandTest
             named);
 
     [Fact]
-    public void Fault57_Changing_the_address_of_two_members_in_one_command_is_refused() => Expect(
+    public void Changing_the_address_of_two_members_in_one_command_is_refused() => Expect(
         "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) "
             + "| New-EtcdTopology -WarningAction Ignore | Set-EtcdMember -Address 192.0.2.9 -Confirm:$false",
         "SingleMemberRequired", "SetEtcdMember", "infra0, infra1");
@@ -133,7 +133,7 @@ public sealed class BadInputTests : CommandTest
         => Refusal("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CaDestinationMissing", "ImportEtcdCertificateAuthority");
 
     [Fact]
-    public void Fault13_An_expired_CA_is_refused()
+    public void An_expired_CA_is_refused()
     {
         Make(isCa: true, DateTimeOffset.UtcNow.AddMinutes(-1));
         Expect(

@@ -11,7 +11,7 @@ public sealed class TestEtcdHostTests : CommandTest
         + "| New-EtcdTopology;";
 
     [Fact]
-    public void Fault01_Each_unreachable_host_is_a_result_with_a_reason_and_a_remedy()
+    public void Each_unreachable_host_is_a_result_with_a_reason_and_a_remedy()
     {
         ScriptResult result = Session.Invoke(Unreachable + "$topology | Test-EtcdHost");
 

@@ -58,7 +58,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault70_A_failing_scheduled_backup_is_reported_with_its_reason_and_later_as_stale()
+    public void A_failing_scheduled_backup_is_reported_with_its_reason_and_later_as_stale()
     {
         Schedule("Register");
         LabHost leader = Leader;

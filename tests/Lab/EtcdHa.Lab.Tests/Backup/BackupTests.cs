@@ -41,7 +41,7 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault71_A_backup_whose_copy_command_fails_is_kept_and_the_failure_is_reported()
+    public void A_backup_whose_copy_command_fails_is_kept_and_the_failure_is_reported()
     {
         Session.Set("backups", Path.Combine(Cluster.Folder, "copied"));
         ScriptResult result = Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging -CopyScript { cp $args[0] /nowhere/ }");

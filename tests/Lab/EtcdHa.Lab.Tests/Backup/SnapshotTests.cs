@@ -7,7 +7,7 @@ namespace EtcdHa.Lab.Tests;
 public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
 {
     [LabFact]
-    public void Fault68_The_hash_check_distinguishes_a_snapshot_of_this_cluster_from_that_of_another()
+    public void The_hash_check_distinguishes_a_snapshot_of_this_cluster_from_that_of_another()
     {
         using var folder = new TemporaryFolder();
         string saved = $"{Cluster.Topology.DataDirectory}/saved.db";

@@ -13,14 +13,14 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(5);
 
     [LabFact]
-    public Task Fault37_A_rotation_killed_in_TrustBoth_is_finished_from_another_workstation_and_no_write_fails()
+    public Task A_rotation_killed_in_TrustBoth_is_finished_from_another_workstation_and_no_write_fails()
         => ResumeRotationAsync(members: 3);
 
     [LabFact]
-    public Task Fault37_An_interrupted_rotation_of_five_members_is_resumed_and_no_write_fails() => ResumeRotationAsync(members: 5);
+    public Task An_interrupted_rotation_of_five_members_is_resumed_and_no_write_fails() => ResumeRotationAsync(members: 5);
 
     [LabFact]
-    public void Fault13_A_cluster_whose_CA_has_expired_gets_a_new_CA_and_keeps_its_data()
+    public void A_cluster_whose_CA_has_expired_gets_a_new_CA_and_keeps_its_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         string staging = Path.Combine(clusters.Reset(), "staging");
@@ -59,7 +59,7 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault39_After_the_staging_folder_is_lost_mid_rotation_a_new_rotation_succeeds_and_no_write_fails()
+    public async Task After_the_staging_folder_is_lost_mid_rotation_a_new_rotation_succeeds_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         string folder = clusters.Reset();

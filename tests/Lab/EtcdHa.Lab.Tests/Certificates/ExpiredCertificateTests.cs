@@ -8,7 +8,7 @@ public sealed class ExpiredCertificateTests(LabCluster cluster) : LabTest(cluste
 
     // etcd reads its server certificate for each new connection, so neither the fault nor its repair needs a restart.
     [LabFact]
-    public void Fault12_An_expired_certificate_is_reported_by_the_health_check_and_renewed_without_a_restart()
+    public void An_expired_certificate_is_reported_by_the_health_check_and_renewed_without_a_restart()
     {
         const string OnHost = "/etc/kubernetes/pki/etcd/server.crt";
         string staged = Path.Combine(Cluster.Staging, Host.Name, "pki/etcd/server.crt");

@@ -35,7 +35,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault12_When_all_certificates_have_expired_they_are_renewed_over_SSH_without_a_restart()
+    public void When_all_certificates_have_expired_they_are_renewed_over_SSH_without_a_restart()
     {
         string[] processes = Processes();
         foreach (LabHost host in Hosts)
@@ -56,7 +56,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault34_A_member_with_an_expired_peer_certificate_is_not_restarted_until_it_is_renewed()
+    public void A_member_with_an_expired_peer_certificate_is_not_restarted_until_it_is_renewed()
     {
         Expire(Hosts[1], "etcd/peer");
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
@@ -70,7 +70,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
 
     // The etcd container does not see a new mount over the folder, so it keeps reading the old files.
     [LabFact]
-    public void Fault33_A_member_that_still_presents_its_old_certificate_stops_the_renewal()
+    public void A_member_that_still_presents_its_old_certificate_stops_the_renewal()
     {
         string[] others = Others();
         using (Hosts[0].Inject(
@@ -90,7 +90,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault35_A_new_key_beside_the_old_certificate_is_detected_and_the_certificate_is_reissued()
+    public void A_new_key_beside_the_old_certificate_is_detected_and_the_certificate_is_reissued()
     {
         string[] processes = Processes();
         Hosts[1].Root($"openssl ecparam -name prime256v1 -genkey -noout -out {OnHost}etcd/peer.key");
@@ -103,7 +103,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault36_A_renewal_is_refused_if_the_peer_source_address_of_a_host_is_not_in_its_SANs()
+    public void A_renewal_is_refused_if_the_peer_source_address_of_a_host_is_not_in_its_SANs()
     {
         string before = Hosts[1].Sha256(OnHost + "etcd/peer.crt");
         using (Hosts[1].Inject(
@@ -121,7 +121,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     }
 
     [LabFact]
-    public void Fault40_A_signed_peer_certificate_without_client_usage_is_refused_until_it_is_signed_again()
+    public void A_signed_peer_certificate_without_client_usage_is_refused_until_it_is_signed_again()
     {
         string member = $" -Member {Hosts[0].Name}";
         string signed = Directory.CreateDirectory(Path.Combine(Cluster.Folder, "signed")).FullName;

@@ -84,7 +84,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Fault42_A_member_that_fails_to_restart_gets_its_old_manifest_back_and_the_others_are_skipped()
+    public async Task A_member_that_fails_to_restart_gets_its_old_manifest_back_and_the_others_are_skipped()
     {
         string[] before = [.. Hosts.Select(h => h.Sha256(Manifest))];
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
@@ -100,7 +100,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Fault43_A_restart_is_refused_while_another_member_is_down_or_the_kubelet_is_stopped()
+    public async Task A_restart_is_refused_while_another_member_is_down_or_the_kubelet_is_stopped()
     {
         string[] others = [Hosts[0].Processes(), Hosts[1].Processes()];
         using (Hosts[2].Inject($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
@@ -162,7 +162,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Fault44_A_restart_is_refused_on_a_host_with_two_etcd_processes()
+    public async Task A_restart_is_refused_on_a_host_with_two_etcd_processes()
     {
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (Faults.SecondEtcd(Hosts[1], Cluster.Topology.ImageTag!))
@@ -175,7 +175,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public async Task Fault55_A_member_that_is_not_in_the_topology_still_counts_for_the_quorum()
+    public async Task A_member_that_is_not_in_the_topology_still_counts_for_the_quorum()
     {
         string endpoint = $"https://{Hosts[0].Address}:2379";
         string id = "";
@@ -226,7 +226,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault19_Membership_changes_are_refused_when_two_of_three_members_are_down()
+    public void Membership_changes_are_refused_when_two_of_three_members_are_down()
     {
         const string Out = $"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done";
         const string Back = $"mv /root/etcd.yaml {Manifest}";
@@ -250,7 +250,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
     [LabFact]
     [RealStabilityPeriod]
-    public async Task Fault30_A_restart_is_refused_on_a_flapping_network_and_succeeds_once_the_network_is_stable()
+    public async Task A_restart_is_refused_on_a_flapping_network_and_succeeds_once_the_network_is_stable()
     {
         string before = Hosts[1].Processes();
         using var end = new CancellationTokenSource();

@@ -38,7 +38,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault58_An_API_server_gets_the_current_endpoints_or_its_old_manifest_back()
+    public void An_API_server_gets_the_current_endpoints_or_its_old_manifest_back()
     {
         using var staged = StagedTopologyFile.WithControlPlane(Cluster.Staging, Hosts[2]);
         using IDisposable running = ApiServer.Run(Hosts[2], Old);

@@ -59,7 +59,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public async Task Fault37_An_interrupted_CA_rotation_resumes()
+    public async Task An_interrupted_CA_rotation_resumes()
     {
         Build();
         string oldCa = _hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.crt");
@@ -71,7 +71,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public async Task Fault35_An_interrupted_renewal_resumes()
+    public async Task An_interrupted_renewal_resumes()
     {
         Build();
         string[] processes = [.. Members.Select(host => host.Processes())];
@@ -82,7 +82,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public async Task Fault23_An_interrupted_upgrade_resumes()
+    public async Task An_interrupted_upgrade_resumes()
     {
         Build("3.5.16-0");
 
@@ -93,7 +93,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public async Task Fault18_An_interrupted_repair_resumes()
+    public async Task An_interrupted_repair_resumes()
     {
         Build();
         LoseData(_hosts[2]);
@@ -201,7 +201,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void Fault73_An_interrupted_restore_resumes()
+    public void An_interrupted_restore_resumes()
     {
         Build();
         Write();
@@ -329,7 +329,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     {
         _interrupter.KillAt = line => line.Phase == "delete-outgoing-key";
 
-        await Fault37_An_interrupted_CA_rotation_resumes();
+        await An_interrupted_CA_rotation_resumes();
     }
 
     // An upgrade cannot be undone once the last member runs the new minor version.

@@ -11,7 +11,7 @@ public sealed class KilledRunTests(OwnClusters clusters)
     private const string Install = "T | Install-EtcdCluster -SkipPreflight";
 
     [LabFact]
-    public void Fault23_The_lock_of_a_killed_run_names_its_owner_and_another_workstation_resumes_after_unlocking()
+    public void The_lock_of_a_killed_run_names_its_owner_and_another_workstation_resumes_after_unlocking()
     {
         using OperatorFolder other = KillWhileFilesArePlaced();
 
@@ -26,7 +26,7 @@ public sealed class KilledRunTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Fault23_The_lock_of_a_killed_run_expires_and_the_next_run_says_what_was_interrupted()
+    public void The_lock_of_a_killed_run_expires_and_the_next_run_says_what_was_interrupted()
     {
         using OperatorFolder other = KillWhileFilesArePlaced();
 

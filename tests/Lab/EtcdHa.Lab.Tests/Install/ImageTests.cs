@@ -31,7 +31,7 @@ public sealed class ImageTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault25_An_image_missing_from_the_registry_is_an_error_with_the_output_of_crictl()
+    public void An_image_missing_from_the_registry_is_an_error_with_the_output_of_crictl()
     {
         Session.Set("unknown", Cluster.Topology with { ImageTag = "3.5.999-0" });
 

@@ -32,7 +32,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[0];
 
     [LabFact]
-    public void Fault27_Each_host_without_kubeadm_is_an_error_and_nothing_is_changed()
+    public void Each_host_without_kubeadm_is_an_error_and_nothing_is_changed()
     {
         string[] before = [.. Hosts.Select(h => h.Fingerprint())];
         Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdStaticPod -StagingPath $staging -Generator Kubeadm"));

@@ -16,7 +16,7 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[1];
 
     [LabFact]
-    public void Fault26_A_kubelet_that_keeps_exiting_is_an_error_with_its_journal_and_etcd_keeps_running()
+    public void A_kubelet_that_keeps_exiting_is_an_error_with_its_journal_and_etcd_keeps_running()
     {
         using (Host.Inject($"""
             printf '[Service]\nExecStart=\nExecStart=/bin/sh -c "echo the planted fault >&2; exit 3"\n' > {DropIns}/99-broken.conf

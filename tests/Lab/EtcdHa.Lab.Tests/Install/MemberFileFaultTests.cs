@@ -37,7 +37,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault10_The_key_of_another_member_is_reported_and_repaired()
+    public void The_key_of_another_member_is_reported_and_repaired()
     {
         using IDisposable fault = Inject("");
         Host.Write($"{Pki}/etcd/server.key", File.ReadAllText(Staged(Hosts[2], "etcd/server.key")));
@@ -45,7 +45,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault10_The_certificate_of_another_member_is_reported_and_repaired()
+    public void The_certificate_of_another_member_is_reported_and_repaired()
     {
         using IDisposable fault = Inject("");
         Host.Write($"{Pki}/etcd/server.crt", File.ReadAllText(Staged(Hosts[2], "etcd/server.crt")));
@@ -54,7 +54,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault12_An_expired_certificate_is_reported_and_repaired()
+    public void An_expired_certificate_is_reported_and_repaired()
     {
         using IDisposable fault = Inject("");
         Host.Write(
@@ -65,7 +65,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault14_A_certificate_from_another_CA_is_reported_and_repaired()
+    public void A_certificate_from_another_CA_is_reported_and_repaired()
     {
         string foreign = ForeignStaging();
         using IDisposable fault = Inject("");
@@ -97,7 +97,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault14_A_host_with_another_CA_is_refused_without_ReplaceCa_and_the_other_hosts_continue()
+    public void A_host_with_another_CA_is_refused_without_ReplaceCa_and_the_other_hosts_continue()
     {
         string foreign = File.ReadAllText(Path.Combine(ForeignStaging(), "pki/etcd/ca.crt"));
         using IDisposable fault = Inject("");

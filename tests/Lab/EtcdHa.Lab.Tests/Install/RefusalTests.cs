@@ -27,7 +27,7 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault07_A_host_that_rejects_the_SSH_key_is_an_authentication_error()
+    public void A_host_that_rejects_the_SSH_key_is_an_authentication_error()
     {
         string key = Path.Combine(Cluster.Folder, "another-key");
         File.Delete(key);
@@ -40,7 +40,7 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
         => RequireRefused(new EtcdSshTarget(Host.Address, 22, "ubuntu") { KnownHostsFile = [KnownHosts("none", "")] }, "SshHostKeyUnknown");
 
     [LabFact]
-    public void Fault07_A_host_whose_key_has_changed_is_refused()
+    public void A_host_whose_key_has_changed_is_refused()
     {
         string others = KnownLine(Hosts[2]);
         string file = KnownHosts("changed", $"{Host.Address} {others[(others.IndexOf(' ', StringComparison.Ordinal) + 1)..]}\n");

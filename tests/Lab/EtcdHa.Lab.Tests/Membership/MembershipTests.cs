@@ -85,7 +85,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault18_A_member_that_lost_its_data_or_was_removed_is_replaced_and_no_write_fails()
+    public async Task A_member_that_lost_its_data_or_was_removed_is_replaced_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
@@ -121,7 +121,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault56_A_member_moves_to_a_reachable_address_and_is_renamed_and_no_write_fails()
+    public async Task A_member_moves_to_a_reachable_address_and_is_renamed_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         const string Address = "10.0.0.57";
@@ -160,7 +160,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault18_A_member_is_repaired_on_its_wiped_host_or_on_a_new_host_and_no_write_fails()
+    public async Task A_member_is_repaired_on_its_wiped_host_or_on_a_new_host_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         using LabSession session = Begin(hosts.Take(3), out string staging);
@@ -194,7 +194,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault20_A_learner_that_never_starts_is_removed_and_the_next_attempt_joins()
+    public async Task A_learner_that_never_starts_is_removed_and_the_next_attempt_joins()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
@@ -217,7 +217,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault51_A_learner_with_a_wrong_initial_cluster_is_reported_and_repaired()
+    public async Task A_learner_with_a_wrong_initial_cluster_is_reported_and_repaired()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out string staging);
@@ -265,7 +265,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     // The members hang in turn for longer than an election takes.
     [LabFact]
     [RealStabilityPeriod]
-    public void Fault45_No_member_is_restarted_while_each_new_leader_hangs()
+    public void No_member_is_restarted_while_each_new_leader_hangs()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out _);
@@ -287,7 +287,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault80_Constant_compaction_under_writes_is_never_reported_as_inconsistent_data()
+    public async Task Constant_compaction_under_writes_is_never_reported_as_inconsistent_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out string staging, "-ExtraArgs auto-compaction-retention=300ms");
@@ -303,7 +303,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault52_A_learner_on_a_slow_link_is_promoted_only_after_it_has_the_data()
+    public async Task A_learner_on_a_slow_link_is_promoted_only_after_it_has_the_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
@@ -329,7 +329,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Fault79_A_member_with_corrupt_data_is_repaired_and_the_alarm_is_cleared()
+    public void A_member_with_corrupt_data_is_repaired_and_the_alarm_is_cleared()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
         using LabSession session =

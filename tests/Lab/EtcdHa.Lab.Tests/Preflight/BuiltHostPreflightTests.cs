@@ -27,7 +27,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     }
 
     [LabFact]
-    public void Fault26_A_changed_cgroup_driver_of_the_runtime_is_an_error()
+    public void A_changed_cgroup_driver_of_the_runtime_is_an_error()
     {
         using IDisposable flipped = Host.Inject("/usr/lib/etcdha-lab/era default containerd cgroupfs", "/usr/lib/etcdha-lab/era default");
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);
@@ -36,7 +36,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     }
 
     [LabFact]
-    public void Fault26_A_configured_kubelet_that_is_not_running_is_an_error()
+    public void A_configured_kubelet_that_is_not_running_is_an_error()
     {
         using IDisposable stopped = Host.Inject("systemctl stop kubelet", "systemctl start kubelet");
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);
@@ -44,7 +44,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
     }
 
     [LabFact]
-    public void Fault14_The_CA_of_another_cluster_on_a_host_is_an_error()
+    public void The_CA_of_another_cluster_on_a_host_is_an_error()
     {
         const string Path = "/etc/kubernetes/pki/etcd/ca.crt";
         using IDisposable other = Host.Inject($"cp -p {Path} /root/ca.crt.kept", $"mv /root/ca.crt.kept {Path}");

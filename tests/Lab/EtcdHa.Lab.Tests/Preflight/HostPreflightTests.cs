@@ -59,7 +59,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault01_An_unreachable_host_is_one_error_and_the_other_hosts_are_still_checked()
+    public void An_unreachable_host_is_one_error_and_the_other_hosts_are_still_checked()
     {
         using IDisposable dropped = Firewall.Drop($"ip daddr {Host.Address} tcp dport 22");
         EtcdTopology topology = _session.Get<EtcdTopology>("topology").Single();
@@ -78,7 +78,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabTheory]
     [InlineData("size=1m")]
     [InlineData("size=8g,nr_inodes=20")]
-    public void Fault04_A_full_disk_is_an_error(string options)
+    public void A_full_disk_is_an_error(string options)
     {
         using IDisposable full = Host.Inject(
             $"mkdir -p /var/lib/etcd; mount -t tmpfs -o {options} tmpfs /var/lib/etcd", "umount /var/lib/etcd; rmdir /var/lib/etcd");
@@ -86,7 +86,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault05_A_read_only_directory_is_an_error()
+    public void A_read_only_directory_is_an_error()
     {
         using IDisposable readOnly = Host.Inject(
             "mkdir -p /etc/kubernetes/pki; mount --bind /etc/kubernetes/pki /etc/kubernetes/pki; "
@@ -96,7 +96,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault08_A_clock_that_is_ten_minutes_ahead_is_an_error()
+    public void A_clock_that_is_ten_minutes_ahead_is_an_error()
     {
         using IDisposable skewed = Host.Inject(
             "printf '#!/bin/sh\\nexec /usr/bin/date -d \"+10 minutes\" \"$@\"\\n' > /usr/local/bin/date; chmod 755 /usr/local/bin/date",
@@ -105,7 +105,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault09_Data_left_by_another_cluster_is_an_error_that_shows_its_IDs()
+    public void Data_left_by_another_cluster_is_an_error_that_shows_its_IDs()
     {
         using IDisposable stale = Host.Inject($"""
             mkdir -p /var/lib/etcd
@@ -124,7 +124,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault11_A_backup_copy_of_the_etcd_manifest_in_the_manifest_folder_is_an_error()
+    public void A_backup_copy_of_the_etcd_manifest_in_the_manifest_folder_is_an_error()
     {
         using IDisposable backup = Host.Inject(
             "mkdir -p /etc/kubernetes/manifests; printf 'kind: Pod\\nmetadata:\\n  name: etcd\\n' > "
@@ -143,7 +143,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabTheory]
     [InlineData("", new[] { "infra0", "infra2" })]
     [InlineData("ip saddr 10.0.0.6", new[] { "infra0" })]
-    public void Fault16_A_peer_port_that_is_blocked_in_one_direction_is_an_error_for_each_blocked_member(string from, string[] blocked)
+    public void A_peer_port_that_is_blocked_in_one_direction_is_an_error_for_each_blocked_member(string from, string[] blocked)
     {
         using IDisposable closed = Host.Inject(
             $"nft 'add table ip etcdha_test; add chain ip etcdha_test in {{ type filter hook input priority 0; }}; "
@@ -159,7 +159,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault17_A_port_in_use_is_reported_with_the_unit_or_the_other_etcd_that_holds_it()
+    public void A_port_in_use_is_reported_with_the_unit_or_the_other_etcd_that_holds_it()
     {
         using IDisposable squatter =
             Host.Inject("systemd-run --quiet --collect --unit=squatter busybox nc -ll -p 2379 -e cat", "systemctl stop squatter");
@@ -181,7 +181,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     }
 
     [LabFact]
-    public void Fault25_A_missing_image_is_a_warning_and_passes_once_it_is_pulled()
+    public void A_missing_image_is_a_warning_and_passes_once_it_is_pulled()
     {
         Assert.Equal(3, Check().Count(r => r is { Check: EtcdHostCheckKind.Image, Severity: EtcdCheckSeverity.Warning }));
         using (Host.Inject(
@@ -204,14 +204,14 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     [LabTheory]
     [InlineData("systemctl mask kubelet", "systemctl unmask kubelet", "KubeletMasked")]
     [InlineData("mv /usr/bin/kubelet /usr/bin/kubelet.away", "mv /usr/bin/kubelet.away /usr/bin/kubelet", "KubeletBinaryNotFound")]
-    public void Fault26_A_masked_or_missing_kubelet_is_an_error(string fault, string undo, string errorId)
+    public void A_masked_or_missing_kubelet_is_an_error(string fault, string undo, string errorId)
     {
         using IDisposable broken = Host.Inject(fault + " 2>/dev/null", undo + " 2>/dev/null");
         Assert.Equal(errorId, OnlyError(EtcdHostCheckKind.Kubelet).ErrorId);
     }
 
     [LabFact]
-    public void Fault27_Missing_kubeadm_is_an_error_only_with_the_Kubeadm_generator()
+    public void Missing_kubeadm_is_an_error_only_with_the_Kubeadm_generator()
     {
         Assert.All(Check().Where(r => r.Check == EtcdHostCheckKind.Kubeadm), r => Assert.Equal(EtcdCheckSeverity.Information, r.Severity));
         using IDisposable other = Host.Inject(

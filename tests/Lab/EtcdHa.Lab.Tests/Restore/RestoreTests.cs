@@ -15,7 +15,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts() : [];
 
     [LabFact]
-    public void Fault19_A_cluster_is_restored_from_the_survivor_only_after_its_quorum_is_permanently_lost()
+    public void A_cluster_is_restored_from_the_survivor_only_after_its_quorum_is_permanently_lost()
     {
         EtcdTopology topology = InstallCluster();
         Etcdctl(topology, "put kept survivor");
@@ -106,7 +106,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void Fault75_An_etcd_that_cannot_bump_revisions_is_restored_only_with_AllowOldRevision()
+    public void An_etcd_that_cannot_bump_revisions_is_restored_only_with_AllowOldRevision()
     {
         EtcdTopology topology = InstallCluster("-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0");
         Etcdctl(topology, "put kept survivor");

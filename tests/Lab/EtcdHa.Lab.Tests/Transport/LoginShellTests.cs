@@ -7,7 +7,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     private LabHost Host => Hosts[1];
 
     [LabFact]
-    public void Fault32_Output_from_shell_startup_files_does_not_break_any_step()
+    public void Output_from_shell_startup_files_does_not_break_any_step()
     {
         using (Host.Inject("""
             cp -a /home/ubuntu/.bashrc /run/lab-bashrc
@@ -23,7 +23,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault32_A_login_shell_that_is_not_POSIX_does_not_break_any_step()
+    public void A_login_shell_that_is_not_POSIX_does_not_break_any_step()
     {
         // Outside single quotes, this shell accepts only plain words, which csh, fish and sh all read alike.
         using (Host.Inject("""
@@ -48,7 +48,7 @@ public sealed class LoginShellTests(LabCluster cluster) : LabTest(cluster)
     [LabTheory]
     [InlineData("077")]
     [InlineData("000")]
-    public void Fault32_The_umask_and_locale_of_the_user_do_not_affect_file_modes_or_results(string umask)
+    public void The_umask_and_locale_of_the_user_do_not_affect_file_modes_or_results(string umask)
     {
         const string File = "/etc/kubernetes/pki/apiserver-etcd-client";
         using (Host.Inject($$"""

@@ -86,7 +86,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("Defaults:operator requiretty", "SudoTerminalRequired")]
     [InlineData("operator ALL=(ALL:ALL) /usr/bin/true", "SudoNotAllowed", true)]
     [InlineData("", "SudoNotAllowed", true)]
-    public void Fault06_Each_sudo_refusal_has_its_own_error_and_changes_nothing(string sudoers, string id, bool isOnlyRule = false)
+    public void Each_sudo_refusal_has_its_own_error_and_changes_nothing(string sudoers, string id, bool isOnlyRule = false)
     {
         using IDisposable fault = Inject(sudoers, isOnlyRule);
         RequireRefused(LabEnvironment.OperatorPassword, id);
@@ -96,7 +96,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     [InlineData("")]
     [InlineData("Defaults:operator insults")]
     [InlineData("Defaults:operator badpass_message=\"no\", passwd_tries=9")]
-    public void Fault06_A_wrong_password_counts_once_against_the_account(string sudoers)
+    public void A_wrong_password_counts_once_against_the_account(string sudoers)
     {
         // pam_faillock locks an account after several failures, and counts an unanswered prompt as a failure.
         using IDisposable locks = Host.Inject("""
@@ -121,7 +121,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Fault06_An_account_that_PAM_rejects_is_an_error_and_nothing_is_changed()
+    public void An_account_that_PAM_rejects_is_an_error_and_nothing_is_changed()
     {
         using IDisposable fault = Host.Inject(
             "cp /etc/pam.d/sudo /run/lab-pam-sudo; "

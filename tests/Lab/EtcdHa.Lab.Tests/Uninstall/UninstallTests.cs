@@ -47,7 +47,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void Fault09_Data_of_an_older_cluster_is_refused_until_it_is_moved_aside()
+    public void Data_of_an_older_cluster_is_refused_until_it_is_moved_aside()
     {
         IReadOnlyList<LabHost> hosts = Build(out string staging);
         Removals("Uninstall-EtcdCluster");

@@ -11,7 +11,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
 
     // Kubernetes 1.30 is the newest version whose manifest works with etcd 3.4.
     [LabFact]
-    public async Task Fault63_A_held_minor_upgrade_can_be_undone_and_no_write_fails()
+    public async Task A_held_minor_upgrade_can_be_undone_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0", out string staging);
@@ -40,7 +40,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
 
     // The upgrade runbook covers the change to a newer patch release.
     [LabFact]
-    public async Task Fault63_A_held_change_to_an_older_patch_release_can_be_undone_and_no_write_fails()
+    public async Task A_held_change_to_an_older_patch_release_can_be_undone_and_no_write_fails()
     {
         string from = "3.5.30";
         string to = "3.5.16";
@@ -78,7 +78,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public async Task Fault61_An_upgrade_is_refused_until_all_hosts_have_the_same_image_digest_and_no_write_fails()
+    public async Task An_upgrade_is_refused_until_all_hosts_have_the_same_image_digest_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0", out string staging);
@@ -106,7 +106,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
 
     // etcd 3.5 exits if it is given the capnslog logger of 3.4.
     [LabFact]
-    public async Task Fault62_An_upgrade_pauses_when_a_member_does_not_start_and_can_be_undone_or_repeated()
+    public async Task An_upgrade_pauses_when_a_member_does_not_start_and_can_be_undone_or_repeated()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.30.14 -ImageTag 3.4.23-0", out string staging);

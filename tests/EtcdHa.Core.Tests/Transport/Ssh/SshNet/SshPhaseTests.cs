@@ -24,7 +24,7 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
     [InlineData(1200)]
     [InlineData(1700)]
     [InlineData(2300)]
-    public async Task Fault22_Cancelling_returns_promptly_in_every_phase_of_the_handshake(int bytes)
+    public async Task Cancelling_returns_promptly_in_every_phase_of_the_handshake(int bytes)
     {
         using StallingRelay relay = new(fixture.Sshd.Port, bytes);
         ResolvedSshTarget target = fixture.Sshd.Target() with
@@ -47,7 +47,7 @@ public sealed class SshPhaseTests(SshdFixture fixture) : IClassFixture<SshdFixtu
     [InlineData("sleep 0.2; echo late; exec sleep 60", 100)]
     [InlineData("head -c 3000000 /dev/zero", 400_000)]
     [InlineData("cat >/dev/null; exec sleep 60", 0)]
-    public async Task Fault22_Cancelling_current_and_later_commands_returns_promptly_on_a_silent_host(string command, int more)
+    public async Task Cancelling_current_and_later_commands_returns_promptly_on_a_silent_host(string command, int more)
     {
         using StallingRelay relay = new(fixture.Sshd.Port, int.MaxValue);
         ResolvedSshTarget target =
