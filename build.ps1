@@ -18,7 +18,6 @@ CI        Runs Test, the integration tests, a cluster on real Kubernetes, four k
 Soak      Runs all other tests. Needs the lab.
           The test tasks build first, write logs and junit.xml to output/test-results, and end with "N passed, N failed, N skipped".
 Approve   Updates the approved texts, the golden files and the recorded output of the runbooks. Review the diff afterwards.
-Mutation  Runs Stryker.NET on the quorum, start and identity rules. See tests/Mutation.md.
 Package   Creates the module folder output/EtcdHa/<version>, and output/EtcdHa.<version>.nupkg for Install-PSResource.
 Docs      Builds the documentation site in output/site. Fails if a link is broken.
 Format    Checks the code style and runs the analyzers. Changes nothing.
@@ -45,7 +44,7 @@ By default, the lab installs them from conda-forge with the micromamba or conda 
 #>
 [CmdletBinding()]
 param(
-    [ValidateSet('Build', 'Unit', 'Test', 'CI', 'Soak', 'Approve', 'Mutation', 'Package', 'Docs', 'Format', 'Lab', 'LabDown', 'Benchmark')]
+    [ValidateSet('Build', 'Unit', 'Test', 'CI', 'Soak', 'Approve', 'Package', 'Docs', 'Format', 'Lab', 'LabDown', 'Benchmark')]
     [string] $Task = 'Build',
 
     [string[]] $Part = @(),
@@ -302,13 +301,6 @@ The hosts are still running.
 '@
 }
 
-function Invoke-Mutation {
-    Invoke-Quietly dotnet build "$root/src/EtcdHa.Core" -p:RunAnalyzers=false
-    Push-Location "$root/tests/Mutation/Tests"
-    try { Invoke-Program dotnet tool exec -y dotnet-stryker '--' --skip-version-check --output "$root/output/mutation" }
-    finally { Pop-Location }
-}
-
 function Invoke-Benchmark {
     if ($obstacle = Get-LabObstacle) { throw "The benchmark runs on the lab, which cannot start, because $obstacle." }
     Invoke-Step (New-BuildStep tests/EtcdHa.Benchmarks)
@@ -331,7 +323,6 @@ function Invoke-Benchmark {
 switch ($Task) {
     'Build' { Invoke-Step (New-BuildStep -Analyze) }
     { $_ -in 'Unit', 'Test', 'CI', 'Soak', 'Approve' } { Invoke-Tier }
-    'Mutation' { Invoke-Mutation }
     'Package' { Invoke-Package }
     'Docs' { Invoke-Docs }
     'Format' { Invoke-Step (New-BuildStep); Invoke-Step (New-Step format ('dotnet', 'format', "$root/EtcdHa.sln", '--verify-no-changes', '--no-restore')) }

@@ -6,4 +6,3 @@
 - href: ../../tests/Lab/README.md
 - href: ../../tests/Acceptance/README.md
 - href: ../../src/ClusterTests/README.md
-- href: ../../tests/Mutation.md
