@@ -78,7 +78,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task A_restore_that_cannot_bump_the_revision_is_refused_before_any_stop_unless_it_is_allowed()
     {
         await BuildAsync(canRaiseRevision: false);
@@ -117,7 +116,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task Data_above_the_quota_is_refused_before_any_change_and_is_restored_after_the_quota_is_raised()
     {
         await BuildAsync(t => t with { ExtraArgs = [new(EtcdQuota.Flag, "8192")] });
@@ -171,7 +169,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task A_restore_installs_the_backup_timers_and_the_kubelet_settings_and_copies_no_CA_key()
     {
         await BuildAsync(t => t with { CaKeyHost = EtcdTopology.NoCaKeyHost, Kubelet = new() { Settings = """{"maxPods":17}""" } });
@@ -187,7 +184,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Theory]
-    [Soak]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Certificates_for_another_address_are_reissued_or_refused_before_a_host_is_changed(bool hasCaKey)
@@ -280,7 +276,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task A_restore_names_a_change_of_version_in_its_prompt_and_ends_the_record_of_an_upgrade()
     {
         await BuildAsync(t => t with { ImageTag = "3.5.16-0" });
@@ -294,7 +289,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task Members_with_a_separate_peer_CA_are_restored_with_the_certificates_that_their_hosts_have()
     {
         const string Peer = "/etc/kubernetes/pki/etcd/peer.crt";
@@ -312,7 +306,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task A_host_that_has_only_the_old_CA_of_an_unfinished_rotation_gets_both()
     {
         await BuildAsync();
@@ -328,7 +321,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
     // The operator moves members with -Address, or edits the topology. The staging folder then still lists the old hosts.
     [Theory]
-    [Soak]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_wiped_host_that_the_restore_leaves_is_disabled_before_the_survivor_stops(bool isEdited)
@@ -349,7 +341,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task An_interrupted_restore_starts_again_if_the_cluster_has_passed_its_planned_revision()
     {
         await BuildAsync();
@@ -371,7 +362,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task Data_on_which_etcd_panics_does_not_count_toward_a_recoverable_quorum()
     {
         await BuildAsync();
@@ -389,7 +379,6 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    [Soak]
     public async Task A_rollback_restores_a_majority_that_has_its_data_but_no_quorum()
     {
         await BuildAsync();
