@@ -12,7 +12,7 @@ using static EtcdHa.EtcdFindingSeverity;
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>Leads from the restore of a salvaged backup to the start of the controllers, which only the operator may decide.</summary>
-internal static class HoldFindings
+internal static class ControllerHoldFindings
 {
     private static readonly StoppedControlPlane Pods = StoppedControlPlane.Held;
 
