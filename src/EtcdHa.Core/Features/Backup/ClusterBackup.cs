@@ -12,6 +12,8 @@ namespace EtcdHa.Core.Features.Backup;
 /// <param name="sources">The members from which the snapshot may be taken.</param>
 internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMember> sources)
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
     private readonly BackupInspector _inspector = new(context);
 
     /// <summary>The compression of the snapshot files. If the path names a snapshot file, its extension takes precedence.</summary>
@@ -31,7 +33,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
 
         Task<BackupHostFiles> inspection = _inspector.ObserveHostsAsync(cancellationToken);
-        Task<ClusterView> observation = context.ObserveAsync([], cancellationToken);
+        Task<ClusterView> observation = context.StartPoll(Patience).UntilAsync(
+            () => context.ObserveAsync([], cancellationToken), view => !AreSourcesSlow(view), cancellationToken);
         await Task.WhenAll(observation, inspection);
         BackupHostFiles found = await inspection;
         BackedUpCluster cluster =
@@ -39,6 +42,13 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         EtcdQuorumMember[] order = OrderSources(cluster);
         return await BackupWriter.WriteAsync(
             path, Compression, found, part => SaveAsync(cluster, order, part, cancellationToken), cancellationToken);
+    }
+
+    // Under load, a member can accept the connection and still miss the timeout for its status.
+    private bool AreSourcesSlow(ClusterView view)
+    {
+        EtcdEndpointHealth?[] rows = [.. sources.Select(member => view.Find(member)?.Health)];
+        return rows.All(row => row?.MemberId is null) && rows.Any(row => row is { IsSlow: true });
     }
 
     // A member that has kept data that the others have lost comes first. Healthy members follow, because each has just answered a

@@ -62,6 +62,19 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(_files.Path));
     }
 
+    [Fact]
+    public async Task A_backup_queries_slow_members_again_before_it_gives_up()
+    {
+        await using TestCluster cluster = await StartAsync();
+        FakeHealth health = Health() with
+        {
+            IsHealthy = (query, _) => query > 1,
+            EditRow = row => row.Healthy ? row : row with { IsSlow = true, MemberId = null, ClusterId = null, LeaderId = null },
+        };
+
+        Assert.True((await TakeAsync(cluster, health, _files.Path)).IsVerified);
+    }
+
     [Theory]
     [InlineData(EtcdManager.Systemd, true)]
     [InlineData(EtcdManager.Kubeadm, false)]
