@@ -144,7 +144,7 @@ internal sealed class ValueCheck(Stream file, PageScan scan, WriteLog log)
             || ValueFormat.IsBroken(ProtobufReader.Find(message, EtcdEntry.KeyField).Bytes, value.Bytes);
         if (intact == version.Length)
         {
-            string? doubt = message.IndexOf(Zeros) >= 0 ? "the value has zeros, which may be a lost sector" : null;
+            string? doubt = value.Bytes.IndexOf(Zeros) >= 0 ? "the value has zeros, which may be a lost sector" : null;
             return isBroken ? null : usable with { Doubt = isLogged ? "the write-ahead log has a different value" : doubt };
         }
 
