@@ -71,7 +71,10 @@ public sealed class ExternalOutageTests
         using var lab = RealLab.Start();
         using OperatorFolder owner = Build(lab, _controlPlane);
         _controlPlane.KubeadmInit(Configuration(owner));
-        KubernetesOperator rescuer = new(lab.Folder, _controlPlane) { Answers = EtcdActionCondition.DataIsUnwanted };
+        KubernetesOperator rescuer = new(lab.Folder, _controlPlane)
+        {
+            Answers = EtcdActionCondition.DataIsUnwanted | EtcdActionCondition.ControlPlaneIsOfThisCluster,
+        };
 
         _member.Root($"""
             pki=/etc/kubernetes/pki/etcd
