@@ -5,7 +5,8 @@ namespace EtcdHa.Lab.Tests.Lab;
 internal static class HostChangingCommands
 {
     /// <summary>Cmdlets that connect to hosts and support -WhatIf, but write only on the workstation.</summary>
-    private static readonly string[] WorkstationOnly = ["Backup-EtcdCluster", "Copy-EtcdBackup", "Export-EtcdStatus", "Import-EtcdCluster"];
+    private static readonly string[] WorkstationOnly =
+        ["Backup-EtcdCluster", "Copy-EtcdBackup", "Export-EtcdStatus", "Import-EtcdCluster", "Repair-EtcdDatabase"];
 
     /// <summary>Cmdlets that need a control plane. MigrationTests and RestoreObjectTests cover them.</summary>
     private static readonly string[] WithControlPlane = ["Move-EtcdCluster", "Restore-EtcdObject"];

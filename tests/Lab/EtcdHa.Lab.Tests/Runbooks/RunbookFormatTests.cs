@@ -24,7 +24,7 @@ public sealed class RunbookFormatTests
         {
             var page = new RunbookPage(name);
             Assert.Matches(@"^<!-- topic: about_EtcdHa_\w+ -->\n# ", page.Text);
-            Assert.Contains($"Open(\"{name}\")", tests, StringComparison.Ordinal);
+            Assert.Matches($"(Open|RunbookRun runbook = new)\\(\"{Regex.Escape(name)}\"", tests);
             Assert.All(
                 Regex.Matches(page.Text, @"\]\(([\w./-]+)[#)]"),
                 link => Assert.True(File.Exists(Path.Combine(RunbookPage.Folder, link.Groups[1].Value)), link.Value));
