@@ -2916,6 +2916,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Recovery</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -3280,6 +3284,10 @@
     <command:relatedLinks>
       <maml:navigationLink>
         <maml:linkText>etcd disaster recovery: https://etcd.io/docs/v3.6/op-guide/recovery/</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Recovery</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -15531,6 +15539,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Recovery</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -22012,6 +22024,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Recovery</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -23974,6 +23990,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Recovery</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -24585,6 +24605,10 @@
     <command:relatedLinks>
       <maml:navigationLink>
         <maml:linkText>etcd disaster recovery: https://etcd.io/docs/v3.6/op-guide/recovery/</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Recovery</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>

@@ -8,6 +8,7 @@
 - href: rotate-ca.md
 - href: backup.md
 - href: offsite-backup.md
+- href: ../recovery.md
 - href: disaster-recovery.md
 - href: data-loss.md
 - href: last-member.md
