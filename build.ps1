@@ -24,19 +24,19 @@ Format    Checks the code style and runs the analyzers. Changes nothing.
 Lab       Starts three hosts on this machine, builds an etcd cluster on them, and shows its health.
           Where the hosts cannot start, runs examples/Invoke-EtcdDemo.ps1 instead.
 LabDown   Stops and removes the lab hosts.
-Benchmark Compares the module with the same work by hand on three lab hosts. Prints a table and writes output/speed.json.
+Benchmark Compares the module with the same work by hand on lab hosts. Prints a table and writes output/speed.json.
 
 .PARAMETER Part
 The parts of Test, CI, Soak or Approve to run, separated by commas. tests/Tiers.ps1 lists them. Default: all.
 
 .PARAMETER Scenario
-The scenarios that Benchmark measures, separated by commas. docs/speed.md lists them. Default: all.
+The scenarios that Benchmark measures, separated by commas. tests/EtcdHa.Benchmarks/README.md lists them. Default: all.
 
 .PARAMETER Rounds
 How often Benchmark repeats each measurement. By default, each scenario has its own number.
 
 .PARAMETER Record
-Makes Benchmark write its results to docs/speed.md and docs/speed.json. The scenarios that it did not measure keep their rows.
+Makes Benchmark write its results to docs/speed.md and to the benchmark's folder. The scenarios that it did not measure keep their rows.
 
 .PARAMETER KubernetesPath
 A folder with kubelet, kubeadm, kubectl, kube-apiserver, kube-controller-manager and kube-scheduler for the lab.
@@ -309,15 +309,14 @@ function Invoke-Benchmark {
     $names = @($Scenario -split ',' | Where-Object { $_ })
     $own = Get-Lab etcdha-benchmark
     try {
-        # The kubeadm guide needs the real kubeadm.
-        if (-not $names -or $names -contains 'Install') { Invoke-Program @own fetch real }
-        Invoke-Step (New-LabStep etcdha-benchmark -HostCount 3)
+        Invoke-Program @own fetch real
+        Invoke-Step (New-LabStep etcdha-benchmark -HostCount 4)
         Invoke-Program @own exec @runner measure "$root/output/EtcdHa/$version/EtcdHa.psd1" "$root/output/speed.json" $Rounds @names
     }
     finally {
         Invoke-Program @own down
     }
-    if ($Record) { Invoke-Program @runner record "$root/output/speed.json" "$root/docs/speed.md" }
+    if ($Record) { Invoke-Program @runner record "$root/output/speed.json" $root }
 }
 
 switch ($Task) {

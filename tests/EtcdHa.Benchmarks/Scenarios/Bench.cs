@@ -3,6 +3,9 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <summary>What all scenarios share: the module, a warm session, the lab that <c>lab exec</c> describes, and a temporary folder.</summary>
 internal sealed class Bench : IDisposable
 {
+    public const string RealKubelet = "real";
+    public const string StandInKubelet = "stand-in";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("etcdha-benchmark-");
     private (LabCluster Cluster, int Megabytes)? _running;
     private int _paths;
@@ -13,6 +16,7 @@ internal sealed class Bench : IDisposable
         Warm = warm;
     }
 
+    public string Kubelet { get; private set; } = StandInKubelet;
     public string Import { get; }
     public Prompt Warm { get; }
 
@@ -42,9 +46,21 @@ internal sealed class Bench : IDisposable
 
         LabCluster cluster = new(this);
         await NewCluster.BuildAsync(Warm, cluster, NewCluster.Install);
-        await cluster.RivalAsync("fill", $"{megabytes}");
+        if (megabytes > 0)
+        {
+            await cluster.RivalAsync("fill", $"{megabytes}");
+        }
+
         _running = (cluster, megabytes);
         return cluster;
+    }
+
+    /// <summary>Gives every host a new disk with that kubelet.</summary>
+    public async Task ReinstallAsync(string kubelet)
+    {
+        DiscardCluster();
+        await RunLabAsync("reinstall", kubelet);
+        Kubelet = kubelet;
     }
 
     /// <summary>Makes the next scenario build a new cluster.</summary>

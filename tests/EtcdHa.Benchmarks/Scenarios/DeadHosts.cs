@@ -12,12 +12,11 @@ internal static class DeadHosts
     public static async IAsyncEnumerable<Row> StatusAsync(Bench bench, int rounds)
     {
         LabCluster cluster = await bench.RunningClusterAsync();
-        string firstHost = $"New-EtcdSshTarget ubuntu@{LabCluster.Members[0].Address} {cluster.KeyFiles}";
         string[] names = ["Get-EtcdCluster", "Import-EtcdCluster"];
         Func<Task<double>>[] commands =
         [
             () => bench.Warm.RunAsync($"{cluster.Topology} | Get-EtcdCluster"),
-            () => bench.Warm.RunAsync($"{firstHost} | Import-EtcdCluster -StagingPath {bench.NewPath()} -Confirm:$false"),
+            () => bench.Warm.RunAsync($"{cluster.FirstHost} | Import-EtcdCluster -StagingPath {bench.NewPath()} -Confirm:$false"),
         ];
         List<double>[] up = await TakeWarmAsync(rounds, commands);
         foreach ((string network, string function) in Networks)
@@ -73,19 +72,23 @@ internal static class DeadHosts
             };
         }
 
-        yield return new("Largest error in the `Duration` that these restores report", [unreported.Max()]) { Target = 1000 };
+        yield return new("Largest error in the `Duration` that these restores report", [unreported.Max()])
+        {
+            Target = 1000,
+            IsForDevelopers = true,
+        };
 
         async Task<double> RestoreSurvivorAsync(LabCluster cluster)
         {
             bench.DiscardCluster();
-            double took = await bench.Warm.RunAsync($"""
-                $restore = {cluster.Topology} | Restore-EtcdCluster -FromMember infra0 -SingleMember
-                -LostMember {string.Join(", ", LastTwo)} -ClusterName benchmark -Confirm:$false
-                """);
+            double took = await bench.Warm.RunAsync($"$restore = {RestoreSurvivor(cluster)}");
             unreported.Add(Math.Round(Math.Abs(took - await bench.Warm.EvaluateAsync("$restore.Duration.TotalMilliseconds")), 1));
             return took;
         }
     }
+
+    public static string RestoreSurvivor(LabCluster cluster) => $"{cluster.Topology} | Restore-EtcdCluster -FromMember infra0 "
+        + $"-SingleMember -LostMember {string.Join(", ", LastTwo)} -ClusterName benchmark -Confirm:$false";
 
     // A slow first call would make the difference to the dead hosts look smaller.
     private static async Task<List<double>[]> TakeWarmAsync(int rounds, params Func<Task<double>>[] commands)

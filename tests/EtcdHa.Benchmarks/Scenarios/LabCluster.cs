@@ -5,8 +5,10 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <summary>A cluster on the lab's first three hosts, with a topology for the module and an ssh_config for the rivals.</summary>
 internal sealed class LabCluster
 {
-    public static readonly (string Name, string Address)[] Members =
-        [.. Bench.Lab("HOSTS").Split(' ').Take(3).Select(host => host.Split('=')).Select(host => (host[0], host[1]))];
+    public static readonly (string Name, string Address)[] Hosts =
+        [.. Bench.Lab("HOSTS").Split(' ').Select(host => host.Split('=')).Select(host => (host[0], host[1]))];
+
+    public static readonly (string Name, string Address)[] Members = Hosts[..3];
 
     private readonly Bench _bench;
     private readonly (string Host, int Port)[] _ssh;
@@ -16,7 +18,7 @@ internal sealed class LabCluster
     public LabCluster(Bench bench, DelayingProxy[]? proxies = null)
     {
         _bench = bench;
-        _ssh = [.. Members.Select((m, i) => proxies is null ? (m.Address, 22) : (DelayingProxy.Address, proxies[i].Port))];
+        _ssh = [.. Hosts.Select((host, i) => i < proxies?.Length ? (DelayingProxy.Address, proxies[i].Port) : (host.Address, 22))];
         Folder = Directory.CreateDirectory(bench.NewPath()).FullName;
         string[] keys = File.ReadAllLines(Bench.Lab("KNOWN_HOSTS"));
         File.Copy(Bench.Lab("KEY"), $"{Folder}/key");
@@ -24,7 +26,7 @@ internal sealed class LabCluster
         File.WriteAllLines($"{Folder}/ssh_config",
         [
             "User ubuntu", "IdentityFile key", "UserKnownHostsFile known_hosts", "BatchMode yes",
-            .. Members.Select((m, i) => $"Host {m.Name}\nHostName {_ssh[i].Host}\nPort {_ssh[i].Port}"),
+            .. Hosts.Select((host, i) => $"Host {host.Name}\nHostName {_ssh[i].Host}\nPort {_ssh[i].Port}"),
         ]);
     }
 
@@ -34,8 +36,10 @@ internal sealed class LabCluster
     /// <summary>The beginning of a pipeline.</summary>
     public string Topology => $"Import-EtcdTopology {Folder}/etcd.yaml";
 
-    /// <summary>The parameters that name the SSH keys.</summary>
-    public string KeyFiles => $"-IdentityFile {Folder}/key -KnownHostsFile {Folder}/known_hosts";
+    /// <summary>The beginning of a pipeline that imports the cluster.</summary>
+    public string FirstHost => $"New-EtcdSshTarget ubuntu@{Members[0].Address} {KeyFiles}";
+
+    private string KeyFiles => $"-IdentityFile {Folder}/key -KnownHostsFile {Folder}/known_hosts";
 
     public Task DescribeAsync() => _bench.Warm.RunAsync($$"""
         $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY;
@@ -49,6 +53,11 @@ internal sealed class LabCluster
     public async Task ResetAsync()
     {
         _bench.DiscardCluster();
+        if (_bench.Kubelet != Bench.StandInKubelet)
+        {
+            await _bench.ReinstallAsync(Bench.StandInKubelet);
+        }
+
         await RivalAsync("reset");
         await DescribeAsync();
     }
@@ -59,14 +68,14 @@ internal sealed class LabCluster
     {
         string hosts = $"HOSTS={string.Join(' ', Members.Select(m => $"{m.Name}={m.Address}"))}";
         string reported = await Programs.RunAsync(
-            "env", "", ["-C", Folder, hosts, "timeout", "600", "bash", Bench.Script("rivals.sh"), function, .. arguments]);
+            "env", "", ["-C", Folder, hosts, "timeout", "900", "bash", Bench.Script("rivals.sh"), function, .. arguments]);
         return reported.Length == 0 ? 0 : double.Parse(reported, CultureInfo.InvariantCulture);
     }
 
-    /// <returns>The longest time in milliseconds between two acknowledged writes during a change.</returns>
-    public async Task<double> WriteGapAsync(Func<Task> change)
+    /// <summary>Runs a function of rivals.sh during a change, and returns its result. The file "done" ends the function.</summary>
+    public async Task<double> WatchAsync(string function, Func<Task> change)
     {
-        Task<double> writer = RivalAsync("longest_write_gap");
+        Task<double> watcher = RivalAsync(function);
         try
         {
             await change();
@@ -76,6 +85,6 @@ internal sealed class LabCluster
             await File.WriteAllTextAsync($"{Folder}/done", "");
         }
 
-        return await writer;
+        return await watcher;
     }
 }

@@ -9,6 +9,8 @@ internal sealed class Prompt : IDisposable
 {
     private const string AnswerPrefix = "answer: ";
 
+    private static readonly bool IsVerbose = Environment.GetEnvironmentVariable("ETCDHA_BENCHMARK_VERBOSE") == "1";
+
     private static readonly string Dll = Path.Combine(
         typeof(Prompt).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "PowerShellFolder").Value!,
         "pwsh.dll");
@@ -65,6 +67,10 @@ internal sealed class Prompt : IDisposable
         {
             // A command can first print its phases and the next steps.
             answer = await _pwsh.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(10));
+            if (IsVerbose)
+            {
+                await Console.Error.WriteLineAsync($"{DateTime.UtcNow:HH:mm:ss.f} {answer}");
+            }
         }
         while (answer?.StartsWith(AnswerPrefix, StringComparison.Ordinal) == false);
 

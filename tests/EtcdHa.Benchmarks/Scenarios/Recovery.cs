@@ -5,31 +5,32 @@ internal static class Recovery
 {
     private const int Megabytes = 400;
 
+    // Just below etcd's default quota of 2 GiB.
+    private const int LargeMegabytes = 2000;
+
     public static async IAsyncEnumerable<Row> BackupAsync(Bench bench, int rounds)
     {
-        LabCluster cluster = await BackedUpClusterAsync(bench);
-        List<double>[] took = await Rounds.TakeAsync(rounds, () => BackUpAsync(bench.Warm, cluster), () => cluster.RivalAsync("backup"));
-        yield return new($"Verified backup, {Megabytes} MB", took[0], "`etcdctl snapshot save`, `etcdutl snapshot status`", took[1])
-        {
-            Target = 1,
-        };
+        yield return await BackupRowAsync(bench, rounds, Megabytes);
     }
 
     public static async IAsyncEnumerable<Row> RestoreAsync(Bench bench, int rounds)
     {
-        LabCluster cluster = await BackedUpClusterAsync(bench);
-        List<double>[] took = await Rounds.TakeAsync(
-            rounds, () => cluster.RivalAsync("restore"), () => LoseDataAndRestoreAsync(bench.Warm, cluster));
-        yield return new($"Restore, {Megabytes} MB", took[1], "parallel copy, `etcdutl snapshot restore`, start", took[0]) { Target = 1.5 };
+        yield return await RestoreRowAsync(bench, rounds, Megabytes);
+    }
+
+    public static async IAsyncEnumerable<Row> LargeAsync(Bench bench, int rounds)
+    {
+        yield return await BackupRowAsync(bench, rounds, LargeMegabytes);
+        yield return await RestoreRowAsync(bench, rounds, LargeMegabytes);
     }
 
     public static async IAsyncEnumerable<Row> RollbackAsync(Bench bench, int rounds)
     {
-        LabCluster cluster = await BackedUpClusterAsync(bench);
+        LabCluster cluster = await BackedUpClusterAsync(bench, Megabytes);
         List<double>[] took = await Rounds.TakeAsync(
             rounds,
-            () => cluster.WriteGapAsync(() => cluster.RivalAsync("roll_back")),
-            () => cluster.WriteGapAsync(() => bench.Warm.RunAsync($"{Restore(cluster)} -Rollback")));
+            () => cluster.WatchAsync("longest_write_gap", () => cluster.RivalAsync("roll_back")),
+            () => cluster.WatchAsync("longest_write_gap", () => bench.Warm.RunAsync($"{Restore(cluster)} -Rollback")));
         yield return new($"Time without writes in a rollback, {Megabytes} MB", took[1], "stop, `etcdutl snapshot restore`, start", took[0])
         {
             Target = 1,
@@ -65,9 +66,32 @@ internal static class Recovery
         return await prompt.RunAsync($"{cluster.Topology} | Backup-EtcdCluster {cluster.Folder}/backups/snapshot.db");
     }
 
-    private static async Task<LabCluster> BackedUpClusterAsync(Bench bench)
+    public static string Restore(LabCluster cluster) => $"{cluster.Topology} | Restore-EtcdCluster -ClusterName benchmark "
+        + $"-BackupPath {cluster.Folder}/backups/snapshot.db -Confirm:$false";
+
+    private static async Task<Row> BackupRowAsync(Bench bench, int rounds, int megabytes)
     {
-        LabCluster cluster = await bench.RunningClusterAsync(Megabytes);
+        LabCluster cluster = await BackedUpClusterAsync(bench, megabytes);
+        List<double>[] took = await Rounds.TakeAsync(rounds, () => BackUpAsync(bench.Warm, cluster), () => cluster.RivalAsync("backup"));
+        return new($"Verified backup, {Size(megabytes)}", took[0], "`etcdctl snapshot save`, `etcdutl snapshot status`", took[1])
+        {
+            Target = 1,
+        };
+    }
+
+    private static async Task<Row> RestoreRowAsync(Bench bench, int rounds, int megabytes)
+    {
+        LabCluster cluster = await BackedUpClusterAsync(bench, megabytes);
+        List<double>[] took = await Rounds.TakeAsync(
+            rounds, () => cluster.RivalAsync("restore"), () => LoseDataAndRestoreAsync(bench.Warm, cluster));
+        return new($"Restore, {Size(megabytes)}", took[1], "parallel copy, `etcdutl snapshot restore`, start", took[0]) { Target = 1.5 };
+    }
+
+    private static string Size(int megabytes) => megabytes < 1000 ? $"{megabytes} MB" : $"{megabytes / 1000} GB";
+
+    private static async Task<LabCluster> BackedUpClusterAsync(Bench bench, int megabytes)
+    {
+        LabCluster cluster = await bench.RunningClusterAsync(megabytes);
         await BackUpAsync(bench.Warm, cluster);
         return cluster;
     }
@@ -77,7 +101,4 @@ internal static class Recovery
         await cluster.RivalAsync("lose_data");
         return await prompt.RunAsync(Restore(cluster));
     }
-
-    private static string Restore(LabCluster cluster) => $"{cluster.Topology} | Restore-EtcdCluster -ClusterName benchmark "
-        + $"-BackupPath {cluster.Folder}/backups/snapshot.db -Confirm:$false";
 }

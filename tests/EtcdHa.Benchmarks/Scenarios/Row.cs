@@ -10,6 +10,11 @@ namespace EtcdHa.Benchmarks.Scenarios;
 internal sealed record Row(string What, IReadOnlyList<double> Samples, string? Rival = null, IReadOnlyList<double>? RivalSamples = null)
 {
     public const string Heading = """
+        | Operation | EtcdHa | Compared with | Time | Result |
+        | --- | --: | --- | --: | --: |
+        """;
+
+    public const string HeadingWithTarget = """
         | Operation | EtcdHa | Compared with | Time | Result | Target |
         | --- | --: | --- | --: | --: | --- |
         """;
@@ -22,21 +27,34 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
     /// <summary>Whether the result is the difference to the rival in timeouts, instead of the ratio.</summary>
     public bool CountsTimeouts { get; init; }
 
+    /// <summary>Whether docs/speed.md leaves the row out.</summary>
+    public bool IsForDevelopers { get; init; }
+
     /// <summary>The upper limit for the result, or for the value if there is no rival.</summary>
     public required double Target { get; init; }
 
-    public override string ToString()
+    private double Result => RivalSamples switch
     {
-        double value = Median(Samples);
+        null => Median(Samples),
+        _ when CountsTimeouts => Math.Round((Median(Samples) - Median(RivalSamples)) / TimeoutMilliseconds, 1),
+        _ => Math.Round(Median(Samples) / Median(RivalSamples), 2),
+    };
+
+    public string WithoutTarget()
+    {
         if (RivalSamples is null)
         {
-            return $"| {What} | {Amount(value)} | | | | {Verdict(value, Amount(Target))} |";
+            return $"| {What} | {Amount(Result)} | | | |";
         }
 
-        double rival = Median(RivalSamples);
-        double result = CountsTimeouts ? Math.Round((value - rival) / TimeoutMilliseconds, 1) : Math.Round(value / rival, 2);
-        string shown = CountsTimeouts ? Invariant($"{result:+0.0;-0.0;0.0} timeouts") : Invariant($"{result:0.00} times");
-        return $"| {What} | {Amount(value)} | {Rival} | {Amount(rival)} | {shown} | {Verdict(result, Invariant($"{Target:0.0}"))} |";
+        string shown = CountsTimeouts ? Invariant($"{Result:+0.0;-0.0;0.0} timeouts") : Invariant($"{Result:0.00} times");
+        return $"| {What} | {Amount(Median(Samples))} | {Rival} | {Amount(Median(RivalSamples))} | {shown} |";
+    }
+
+    public override string ToString()
+    {
+        string limit = RivalSamples is null ? Amount(Target) : Invariant($"{Target:0.0}");
+        return $"{WithoutTarget()} {limit}, {(Result <= Target ? "met" : "**missed**")} |";
     }
 
     private static double Median(IEnumerable<double> values)
@@ -44,8 +62,6 @@ internal sealed record Row(string What, IReadOnlyList<double> Samples, string? R
         double[] sorted = [.. values.Order()];
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
-
-    private string Verdict(double result, string limit) => $"{limit}, {(result <= Target ? "met" : "**missed**")}";
 
     private string Amount(double value)
         => Unit == "ms" && value >= 1000 ? Invariant($"{value / 1000:0.0} s") : Invariant($"{value:0} {Unit}").TrimEnd();

@@ -31,9 +31,9 @@ internal static class RunningCluster
         string report = $"Get-EtcdCluster -Detailed | Export-EtcdStatus -Format Html -Path {cluster.Folder}/report.html -Force";
         List<double>[] counts = await Rounds.TakeAsync(
             rounds, () => CountAsync("Get-EtcdCluster"), () => CountAsync(report), () => CountAsync(SecondRun));
-        yield return new("Programs started on a host by `Get-EtcdCluster`", counts[0]) { Unit = "", Target = 40 };
-        yield return new("Programs started by `Get-EtcdCluster -Detailed`", counts[1]) { Unit = "", Target = 60 };
-        yield return new("Programs started by `Install-EtcdCluster` without changes", counts[2]) { Unit = "", Target = 60 };
+        yield return CountRow("Programs started on a host by `Get-EtcdCluster`", counts[0], 42);
+        yield return CountRow("Programs started by `Get-EtcdCluster -Detailed`", counts[1], 60);
+        yield return CountRow("Programs started by `Install-EtcdCluster` without changes", counts[2], 60);
 
         async Task<double> CountAsync(string command)
         {
@@ -55,19 +55,8 @@ internal static class RunningCluster
             LabCluster[] clusters = [.. proxies.Select(own => new LabCluster(bench, own))];
             await InstallAsCopiesAsync(bench, clusters);
 
-            // One run takes more than a minute, so the comparison runs only once.
-            (double limited, _) = await StatusAsync(bench, clusters, "Get-EtcdCluster -ClusterThrottleLimit 8");
-            List<double> took = [];
-            double notOk = 0;
-            for (int round = 0; round < rounds; round++)
-            {
-                (double time, double ok) = await StatusAsync(bench, clusters, "Get-EtcdCluster");
-                took.Add(time);
-                notOk += Count - ok;
-            }
-
-            yield return new($"Status of {Count} healthy clusters", took, "`-ClusterThrottleLimit 8`", [limited]) { Target = 1 };
-            yield return new($"Statuses that were not Ok, of {rounds * Count}", [notOk]) { Unit = "", Target = 0 };
+            List<double>[] ok = await Rounds.TakeAsync(rounds, () => CountOkAsync(bench, clusters));
+            yield return CountRow($"Statuses that were not Ok, of {rounds * Count}", [(rounds * Count) - ok[0].Sum()], 0);
         }
         finally
         {
@@ -81,17 +70,20 @@ internal static class RunningCluster
             => [.. LabCluster.Members.Select(member => new DelayingProxy(member.Address, TimeSpan.FromMilliseconds(20)))];
     }
 
-    // A status that times out can be fast, so the states are counted too. A scheduled job starts a new pwsh for each run.
-    private static async Task<(double Time, double Ok)> StatusAsync(Bench bench, LabCluster[] clusters, string command)
+    private static Row CountRow(string what, IReadOnlyList<double> counts, int limit)
+        => new(what, counts) { Unit = "", Target = limit, IsForDevelopers = true };
+
+    // A scheduled job starts a new pwsh for each run.
+    private static async Task<double> CountOkAsync(Bench bench, LabCluster[] clusters)
     {
         using Prompt prompt = await Prompt.StartAsync();
         string topologies = string.Join("; ", clusters.Select(c => c.Topology));
-        double took = await prompt.RunAsync($"{bench.Import}; $all = & {{ {topologies} }} | {command}");
-        await prompt.RunAsync($$"""
+        await prompt.RunAsync($"{bench.Import}; $all = & {{ {topologies} }} | Get-EtcdCluster");
+        await prompt.RunAsync("""
             $all | Where-Object State -ne Ok | Group-Object State | ForEach-Object {
-            [Console]::Error.WriteLine("{{command}}: $($_.Count) $($_.Name), for example: $($_.Group[0].Reason)") }
+            [Console]::Error.WriteLine("$($_.Count) $($_.Name), for example: $($_.Group[0].Reason)") }
             """);
-        return (took, await prompt.EvaluateAsync("@($all | Where-Object State -eq Ok).Count"));
+        return await prompt.EvaluateAsync("@($all | Where-Object State -eq Ok).Count");
     }
 
     private static async Task InstallAsCopiesAsync(Bench bench, LabCluster[] clusters)

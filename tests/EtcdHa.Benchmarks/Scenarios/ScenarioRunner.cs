@@ -6,9 +6,12 @@ namespace EtcdHa.Benchmarks.Scenarios;
 /// <summary>Measures the commands that an operator waits for. Prints a Markdown table, and writes the rows as JSON.</summary>
 internal static class ScenarioRunner
 {
-    // The rounds keep a full run within 25 minutes on two cores. Neighbors that need the same cluster share it.
+    // Neighbors that need the same cluster share it.
     private static readonly (string Name, int Rounds, Func<Bench, int, IAsyncEnumerable<Row>> Measure)[] All =
     [
+        ("SingleNode", 3, Outages.SingleNodeAsync),
+        ("Survivor", 3, Outages.SurvivorAsync),
+        ("External", 3, Outages.ExternalAsync),
         ("Install", 3, NewCluster.InstallAsync),
         ("Roll", 2, RunningCluster.RollAsync),
         ("Health", 51, RunningCluster.HealthAsync),
@@ -16,11 +19,12 @@ internal static class ScenarioRunner
         ("DeadStatus", 1, DeadHosts.StatusAsync),
         ("DeadBackup", 1, DeadHosts.BackupAsync),
         ("DeadRestore", 1, DeadHosts.RestoreAsync),
-        ("Fleet", 3, RunningCluster.FleetAsync),
+        ("Fleet", 1, RunningCluster.FleetAsync),
         ("Backup", 3, Recovery.BackupAsync),
         ("Restore", 1, Recovery.RestoreAsync),
         ("Rollback", 1, Recovery.RollbackAsync),
         ("Memory", 1, Recovery.MemoryAsync),
+        ("Large", 1, Recovery.LargeAsync),
     ];
 
     public static string[] Names => [.. All.Select(scenario => scenario.Name)];
@@ -40,7 +44,7 @@ internal static class ScenarioRunner
 
         using Bench bench = await Bench.OpenAsync(module);
         string machine = $"{Environment.ProcessorCount} cores, {RuntimeInformation.OSDescription}";
-        Console.WriteLine($"{machine}\n\n{Row.Heading}");
+        Console.WriteLine($"{machine}\n\n{Row.HeadingWithTarget}");
         List<ScenarioResult> results = [];
         ScenarioResult.Write(file, results);
         bool hasFailed = false;

@@ -1,35 +1,36 @@
 namespace EtcdHa.Benchmarks.Scenarios;
 
-/// <summary>Writes the figures of docs/speed.md, so that nobody copies them by hand.</summary>
+/// <summary>Writes the figures of docs/speed.md and of the benchmark's README.md, so that nobody copies them by hand.</summary>
 internal static class SpeedPage
 {
     private const string Begin = "<!-- Begin of the results. build.ps1 -Task Benchmark -Record writes them. -->";
     private const string End = "<!-- End of the results. -->";
 
     /// <summary>A scenario that was not measured keeps its recorded rows.</summary>
-    public static void Record(string resultsFile, string page)
+    public static void Record(string resultsFile, string repository)
     {
-        string text = File.ReadAllText(page);
-        if (text.Split([Begin, End], StringSplitOptions.None) is not [var before, _, var after])
-        {
-            throw new InvalidDataException($"{page} must contain the lines '{Begin}' and '{End}'.");
-        }
-
-        string recordFile = Path.ChangeExtension(page, "json");
+        string folder = Path.Combine(repository, "tests", "EtcdHa.Benchmarks");
+        string recordFile = Path.Combine(folder, "speed.json");
         ScenarioResult[] newestFirst = [.. ScenarioResult.Read(resultsFile), .. ScenarioResult.Read(recordFile)];
         ScenarioResult[] results = [.. ScenarioRunner.Names.SelectMany(name => newestFirst.Where(r => r.Scenario == name).Take(1))];
         ScenarioResult.Write(recordFile, results);
 
         IEnumerable<string> runs = results.Select(r => FormattableString.Invariant($"on {r.Date:yyyy-MM-dd} with {r.Machine}")).Distinct();
-        File.WriteAllText(page, $"""
-            {before}{Begin}
+        string measured = $"Measured {string.Join(", and ", runs)}.";
+        Row[] rows = [.. results.SelectMany(result => result.Rows)];
+        Write(
+            Path.Combine(repository, "docs", "speed.md"),
+            [Row.Heading, .. rows.Where(row => !row.IsForDevelopers).Select(row => row.WithoutTarget()), "", measured]);
+        Write(Path.Combine(folder, "README.md"), [Row.HeadingWithTarget, .. rows.Select(row => row.ToString()), "", measured]);
+    }
 
-            Measured {string.Join(", and ", runs)}.
+    private static void Write(string page, string[] lines)
+    {
+        if (File.ReadAllText(page).Split([Begin, End], StringSplitOptions.None) is not [var before, _, var after])
+        {
+            throw new InvalidDataException($"{page} must contain the lines '{Begin}' and '{End}'.");
+        }
 
-            {Row.Heading}
-            {string.Join('\n', results.SelectMany(r => r.Rows))}
-
-            {End}{after}
-            """);
+        File.WriteAllText(page, $"{before}{Begin}\n\n{string.Join('\n', lines)}\n\n{End}{after}");
     }
 }

@@ -54,11 +54,24 @@ reset() {
 
 health() { timed etcdctl --endpoints "https://${addresses[0]}:2379" endpoint health --cluster; }
 
+# A member keeps its newest 5000 writes in memory and in its log, and the lab's disks are in memory too. So one local etcd takes the
+# writes, and the cluster is restored from its snapshot.
 fill() { # MEGABYTES
-    for key in $(seq "$1"); do
-        head -c 1000000 /dev/urandom | etcdctl --endpoints "https://${addresses[0]}:2379" put "$1-$key" >/dev/null
-    done
-}
+    local key url=http://127.0.0.1:23790 programs=${ETCDHA_TEST_NEWEST_ETCD%/*}
+    mkdir -p backups
+    etcdctl --endpoints "https://${addresses[0]}:2379" snapshot save backups/snapshot.db
+    "$programs/etcdutl" snapshot restore backups/snapshot.db --data-dir filled
+    "$programs/etcd" --data-dir filled --listen-client-urls $url --advertise-client-urls $url --unsafe-no-fsync --log-level error &
+    trap 'kill $!' EXIT
+    until "$programs/etcdctl" --endpoints $url endpoint health; do :; done
+    for key in $(seq "$1"); do head -c 1000000 /dev/urandom | "$programs/etcdctl" --endpoints $url put "$1-$key" >/dev/null; done
+    "$programs/etcdctl" --endpoints $url snapshot save backups/snapshot.db
+    trap - EXIT
+    kill $!
+    wait $! || :
+    rm -r filled
+    restore
+} >&2
 
 restart_member() { # NAME=ADDRESS SED-EXPRESSION
     ssh "${1%=*}" "sudo sh -ec 'sed \"$2\" $manifest >/etc/kubernetes/new; mv /etc/kubernetes/new $manifest'"
@@ -205,11 +218,20 @@ roll_back() {
 
 upload_snapshot() { on_all 'cat >/var/lib/snapshot.db' backups/snapshot.db; }
 
-restore_and_start() {
-    on_all "podman run --rm --network none -v /var/lib:/var/lib \$(sed -n \"s/.* image: //p\" /etc/kubernetes/stopped.yaml) \
-        etcdutl snapshot restore /var/lib/snapshot.db --data-dir /var/lib/etcd.new \
-        \$(grep -oE -e \"--(name|initial-cluster|initial-cluster-token|initial-advertise-peer-urls)=.*\" /etc/kubernetes/stopped.yaml)
-        mv /var/lib/etcd.new/member /var/lib/etcd/"
+# Prints the commands that turn /var/lib/snapshot.db into the data of a stopped member.
+restore_data() { # ETCDUTL-ARGUMENT…
+    cat <<SCRIPT
+image=\$(sed -n "s/.* image: //p" /etc/kubernetes/stopped.yaml)
+run="podman run --rm --network none -v /var/lib:/var/lib \$image"
+command -v podman || run="ctr -n k8s.io run --rm --mount type=bind,src=/var/lib,dst=/var/lib,options=rbind:rw \$image restore"
+\$run etcdutl snapshot restore /var/lib/snapshot.db --data-dir /var/lib/etcd.new \
+    \$(grep -oE -e "--(name|initial-cluster|initial-cluster-token|initial-advertise-peer-urls)=.*" /etc/kubernetes/stopped.yaml) $*
+mv /var/lib/etcd.new/member /var/lib/etcd/
+SCRIPT
+}
+
+restore_and_start() { # ETCDUTL-ARGUMENT…
+    on_all "$(restore_data "$@")"
 
     # Members that start together wait 14 s for each other in etcd's initial corruption check. The rival knows how to avoid that.
     for name in "${names[@]}"; do
@@ -281,5 +303,146 @@ SCRIPT
 certificate() { # KUBEADM'S-NAME NAME=ADDRESS
     /opt/kubeadm init phase certs "$1" --config="etcd-staging/${2%=*}/kubeadmcfg.yaml"
 }
+
+# The functions below are for hosts with real Kubernetes. The file "nodes" lists the control plane nodes.
+
+on() { ssh "$1" "sudo sh -ec '$2'"; } # NAME COMMAND
+
+kubectl() { "$(dirname "$(find_kubeadm)")/kubectl" --kubeconfig admin.conf --cache-dir kube-cache --request-timeout 5s "$@"; }
+
+# The lab has no images of kube-proxy and CoreDNS. The ignored checks are about the machine.
+run_kubeadm() { # NAME COMMAND
+    on "$1" "/usr/lib/etcdha-lab/import-images control-plane; $2 --ignore-preflight-errors=ImagePull,SystemVerification,NumCPU,Swap"
+    echo "$1" >>nodes
+}
+
+init_control_plane() { # NAME
+    on "$1" 'cat >/root/kubeadm-config.yaml' <kubeadm-config.yaml
+    run_kubeadm "$1" 'kubeadm init --config /root/kubeadm-config.yaml --skip-phases=addon'
+    on "$1" 'cat /etc/kubernetes/admin.conf' >admin.conf
+}
+
+init_external() { # NAME
+    sed -i "s/^kubernetesVersion:.*/kubernetesVersion: $(on "$1" 'kubeadm version -o short')/" kubeadm-config.yaml
+    init_control_plane "$1"
+} >&2
+
+init_stacked() { # NAME…
+    local name key
+    cat >kubeadm-config.yaml <<END
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+kubernetesVersion: $(on "$1" 'kubeadm version -o short')
+controlPlaneEndpoint: ${addresses[0]}:6443
+etcd: {local: {imageTag: $(sed -n 's/^imageTag: //p' "$ETCDHA_LAB_TOPOLOGY")}}
+END
+    init_control_plane "$1"
+    for name in "${@:2}"; do
+        key=$(on "$1" 'kubeadm init phase upload-certs --upload-certs --config /root/kubeadm-config.yaml' | tail -n 1)
+        run_kubeadm "$name" "$(on "$1" "kubeadm token create --print-join-command --certificate-key $key")"
+    done
+} >&2
+
+create_object() { kubectl create configmap "$1" >&2; }
+
+# The control plane nodes, and the hosts of external etcd.
+used_hosts() {
+    grep -qx "$first" nodes || printf '%s\n' "${names[@]}"
+    cat nodes
+}
+
+components='etcd|kube-apiserver|kube-controller|kube-scheduler'
+halt="systemctl stop kubelet; while pkill -KILL -x \"$components\"; do sleep 0.1; done"
+state='etc/kubernetes var/lib/etcd var/lib/etcdha'
+
+save_state() {
+    local name
+    tar cf workstation.tar etcd.yaml etcd-staging
+    for name in $(used_hosts); do on "$name" "$halt"; done
+    for name in $(used_hosts); do on "$name" "tar c --ignore-failed-read -C / $state" >"$name.tar"; done
+}
+
+# Returns when every kubelet has reached its API server, and the controllers run.
+rewind_state() {
+    local name
+    rm -rf etcd-staging
+    tar xf workstation.tar
+    for name in $(used_hosts); do
+        "$ETCDHA_LAB_COMMAND" on "$name"
+        on "$name" "$halt; cd /; rm -rf $state var/lib/etcd.* var/lib/snapshot.db; tar x" <"$name.tar"
+    done
+    for name in $(used_hosts); do on "$name" 'systemctl start kubelet'; done
+    for name in $(<nodes); do
+        on "$name" "$(await_kubelet_log 'Watching apiserver'); until [ \$(pgrep -cx \"kube-.*\") = 3 ]; do sleep 0.5; done"
+    done
+    until kubectl get --raw /readyz; do sleep 0.5; done
+} >&2
+
+await_kubelet_log() { # PATTERN [COMMAND]
+    echo "until journalctl -q _PID=\$(systemctl show -p MainPID --value kubelet) | grep -q \"$1\"; do ${2:-:}; sleep 0.5; done"
+}
+
+# An operator arrives some minutes after the fault. By then, the API server has failed its probes, and waits in the crash back-off.
+await_operator() { on "$first" "$(await_kubelet_log 'back-off 40s.*container=kube-apiserver' 'pkill -KILL -x kube-apiserver || :')"; }
+
+damage_database() {
+    on "$first" 'pkill -KILL -x etcd; dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc'
+    await_operator
+} >&2
+
+lose_two_nodes() {
+    local name
+    for name in "${names[@]:1}"; do "$ETCDHA_LAB_COMMAND" cut "$name"; done
+    await_operator
+} >&2
+
+kubectl_works() { # NEW-NAME
+    local list
+    kubectl create configmap "$1" && list=$(kubectl get configmaps --output name) &&
+        [[ $list == *"/$1"* && $list == */saved* && $list != */discarded* ]]
+}
+
+# Tries kubectl until the file "done" exists. Prints the time until the first success after which it has not failed again.
+time_until_kubectl_works() {
+    local start=${EPOCHREALTIME/[.,]/} since='' try
+    for try in $(seq 1200); do
+        if kubectl_works "probe-$try" >/dev/null 2>&1; then since=${since:-${EPOCHREALTIME/[.,]/}}; else since=''; fi
+        if [ -n "$since" ] && rm 'done' 2>/dev/null; then
+            echo $(((since - start) / 1000))
+            return
+        fi
+        sleep 0.5
+    done
+    return 1
+}
+
+# Kubernetes documentation, "Restoring an etcd cluster": stop the API servers, restore etcd, start the API servers, and restart the
+# scheduler, the controller manager and the kubelet. etcd's documentation, "Disaster recovery", adds the revision bump.
+stop_control_plane='mv /etc/kubernetes/manifests/kube-*.yaml /etc/kubernetes; while pgrep -x "kube-.*" >/dev/null; do sleep 0.1; done'
+start_control_plane='mv /etc/kubernetes/kube-*.yaml /etc/kubernetes/manifests; systemctl restart kubelet'
+keep_old_data='mv /var/lib/etcd/member /var/lib/etcd/member.old'
+bump='--bump-revision 1000000000 --mark-compacted'
+
+restore_node() {
+    on "$first" "cat >/var/lib/snapshot.db
+        $stop_control_plane; $stop_etcd; $keep_old_data
+        $(restore_data "$bump")
+        $start_etcd; $start_control_plane" <backups/snapshot.db
+} >&2
+
+# The first node's manifest lists only that node.
+restore_survivor() {
+    on "$first" "$stop_control_plane; $stop_etcd; cp /var/lib/etcd/member/snap/db /var/lib/snapshot.db; $keep_old_data
+        $(restore_data "$bump" --skip-hash-check)
+        $start_etcd; $start_control_plane"
+} >&2
+
+roll_back_external() {
+    upload_snapshot
+    on "$(<nodes)" "$stop_control_plane"
+    on_all "$stop_etcd; $keep_old_data"
+    restore_and_start "$bump"
+    on "$(<nodes)" "$start_control_plane"
+} >&2
 
 "$@"
