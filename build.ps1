@@ -29,6 +29,10 @@ Benchmark Compares the module with the same work by hand on three lab hosts. Pri
 .PARAMETER Part
 The parts of Test, CI, Soak or Approve to run, separated by commas. tests/Tiers.ps1 lists them. Default: all.
 
+.PARAMETER Coverage
+Makes a test task measure which lines of the module its jobs run. Writes index.html, Summary.txt and cobertura.xml to output/coverage.
+The package of such a run is instrumented, so the task deletes the package afterwards.
+
 .PARAMETER Scenario
 The scenarios that Benchmark measures, separated by commas. docs/speed.md lists them. Default: all.
 
@@ -49,6 +53,8 @@ param(
 
     [string[]] $Part = @(),
 
+    [switch] $Coverage,
+
     [string[]] $Scenario = @(),
 
     [ValidateRange(1, 1000)]
@@ -64,6 +70,7 @@ $root = $PSScriptRoot
 $lab = "$root/tests/Lab/lab"
 $version = (Import-PowerShellDataFile "$root/EtcdHa.psd1").ModuleVersion
 $results = "$root/output/test-results"
+$coverageReport = "$root/output/coverage"
 $pester = "$root/output/pester/6.2.0"
 # The command that starts this PowerShell. The .NET tool has no executable, so it is started through dotnet.
 $pwsh = if ([Environment]::ProcessPath -match '\bdotnet(\.exe)?$') { 'dotnet', 'exec', "$PSHOME/pwsh.dll" } else { , [Environment]::ProcessPath }
@@ -144,25 +151,52 @@ function Complete-Test {
     if ($Result.Outcome -contains 'Failed') { exit 1 }
 }
 
+function Invoke-Coverlet {
+    param([string] $Target)
+    $project = "$root/tests/Coverage/Coverage.csproj"
+    Invoke-Step (New-Step "coverage-$Target" ('dotnet', 'msbuild', $project, '-restore', '-nodeReuse:false', "-t:$Target", "-p:ReportFolder=$coverageReport"))
+}
+
+# Nobody may use or publish an instrumented assembly. The precompiled core, the package and its installations are instrumented too.
+function Remove-Instrumentation {
+    $copies = 'bin/Dependencies/*/EtcdHa.Core.dll', 'output/EtcdHa', 'output/EtcdHa.*.nupkg', 'output/home'
+    Get-Item $copies.ForEach({ "$root/$_" }) -ErrorAction Ignore | Remove-Item -Recurse -Force -ProgressAction SilentlyContinue
+    Invoke-Coverlet uninstrument
+}
+
 # Builds, prepares what the parts need, and returns the results of their jobs.
 function Invoke-Part {
     param([hashtable[]] $Selected)
     $needs = @($Selected.Needs | Select-Object -Unique)
     $labs = @(if ('lab' -in $needs -and -not $obstacle) { 1..($Task -eq 'Test' ? 1 : 2) | ForEach-Object { "etcdha-test$_" } })
+    $isInstrumented = $false
     try {
         Invoke-Step @(
             New-BuildStep -Analyze:('analyzers' -in $needs)
             $labs | ForEach-Object { New-LabStep $_ -HostCount 5 }
             $needs | ForEach-Object { New-DownloadStep $_ }
         )
+        if ($Coverage) {
+            $isInstrumented = $true
+            Invoke-Coverlet instrument
+        }
         if ($Task -ne 'Unit') { New-Package }
         $prefixes = @($labs | ForEach-Object { @{ Prefix = (Get-Lab $_) + 'exec' } })
         Invoke-Job ($Selected | ForEach-Object { & $_.Jobs }) $results -Lab $prefixes
+        if ($Coverage) {
+            Invoke-Coverlet report
+            Write-Host "The coverage report is $coverageReport/index.html."
+        }
     }
     finally {
-        foreach ($name in $labs) {
-            $command = Get-Lab $name
-            Invoke-Quietly @command down
+        try {
+            if ($isInstrumented) { Remove-Instrumentation }
+        }
+        finally {
+            foreach ($name in $labs) {
+                $command = Get-Lab $name
+                Invoke-Quietly @command down
+            }
         }
     }
 }
@@ -182,6 +216,7 @@ function Invoke-Tier {
     $env:DOTNET_TieredPGO = $env:DOTNET_ThreadPool_UnfairSemaphoreSpinLimit = '0'
     if (Test-Path $results) { Remove-Item $results -Recurse }
     $null = New-Item -ItemType Directory $results
+    if ($Coverage -and (Test-Path $coverageReport)) { Remove-Item $coverageReport -Recurse -ProgressAction SilentlyContinue }
 
     $approve = $env:ETCDHA_APPROVE
     $result = try {

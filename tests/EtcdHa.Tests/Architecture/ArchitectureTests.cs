@@ -15,9 +15,10 @@ public partial class ArchitectureTests
     // the module may load the core.
     private static readonly IReadOnlyList<Type> PublicTypes = LoadPublicTypes();
 
+    // With build.ps1 -Coverage, coverlet adds the reference to netstandard.
     [Fact]
     public void The_model_references_only_system_assemblies() =>
-        Assert.All(References("EtcdHa.Model.dll"), name => Assert.StartsWith("System.", name));
+        Assert.All(References("EtcdHa.Model.dll").Except(["netstandard"]), name => Assert.StartsWith("System.", name));
 
     [Fact]
     public void The_core_never_references_PowerShell_or_the_cmdlets() =>
