@@ -1,4 +1,4 @@
-# The unit tests and an import of the package on each operating system. The lab tests need root on Debian; .ci/run runs those.
+# The unit tests and an import of the package on each operating system, and .ci/run with the lab in a Debian container.
 name: CI
 
 on:
@@ -57,3 +57,64 @@ jobs:
         with:
           name: test-results-${{ matrix.os }}
           path: output/test-results
+
+  # The lab needs root on Debian. A step starts the container, because a container job could not prepare the runner first.
+  lab:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+
+      # The lab installs Kubernetes with micromamba.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/micromamba
+          init-shell: none
+
+      # The hosts share the runner's kernel. A kubelet does not start with swap, and each host needs inotify instances.
+      - name: Prepare the kernel
+        run: |
+          sudo swapoff --all
+          sudo sysctl fs.inotify.max_user_instances=8192
+          sudo modprobe --all overlay bridge veth nf_tables
+
+      # --cgroupns host  The root of a private cgroup namespace has processes, so it could not pass controllers to the hosts.
+      # --init           Reaps the processes of hosts that were powered off.
+      # --volume         The lab builds overlays in its cache, which fails on the container's own overlay.
+      # apt-get update   The lab finds its Debian mirror in the package lists, and the image has none.
+      - name: Run .ci/run
+        run: |
+          docker run --rm --privileged --cgroupns host --init --shm-size 1g \
+            --volume /var/cache/etcdha-lab --volume /tmp \
+            --volume "$DOTNET_ROOT:/usr/share/dotnet:ro" \
+            --volume "$RUNNER_TEMP/micromamba:/usr/local/bin/micromamba:ro" \
+            --volume "$PWD:/work" --workdir /work \
+            --env CI --env DOTNET_CLI_TELEMETRY_OPTOUT --env DOTNET_NOLOGO --env LANG=C.UTF-8 \
+            debian:12 bash -ec '
+              ln -s /usr/share/dotnet/dotnet /usr/bin/dotnet
+              apt-get update
+              DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
+                ca-certificates curl git libicu72 netbase procps python3 systemd
+              exec .ci/run -Coverage'
+
+      - name: Upload the test results
+        if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-results-lab
+          path: |
+            output/test-results
+            output/logs
+
+      - name: Upload the coverage report
+        if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v4
+        with:
+          name: coverage
+          path: output/coverage

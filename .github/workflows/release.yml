@@ -54,7 +54,7 @@ jobs:
       - name: Build and test the package
         run: ./build.ps1 -Task Test
         env:
-          # With CI=true, the task requires the lab, which needs root on Debian. The demonstration with real etcd runs instead.
+          # With CI=true, the task requires the lab, which the job "platforms" runs. Here, the demonstration with real etcd runs instead.
           CI: 'false'
           # The build fails instead of changing a lock file.
           RestoreLockedMode: 'true'
