@@ -49,6 +49,17 @@ internal static partial class TerminalText
     /// <summary>Returns a text as one line, and cuts its end. Padding is removed, because it could push a text to the next line.</summary>
     public static string Line(string text, int maxLength) => Sanitize(BreakOrPadding().Replace(Cut(text, maxLength), " "));
 
+    /// <summary>Puts each sentence on one indented line.</summary>
+    public static Message IndentedLines(IEnumerable<string> sentences)
+        => string.Join('\n', sentences.Select(sentence => $"  {Line(sentence, MaxSentence)}"));
+
+    /// <summary>Joins names, and counts those that do not fit.</summary>
+    public static string List(IEnumerable<object> names, int maxNames)
+    {
+        object[] all = [.. names];
+        return string.Join(", ", all.Take(maxNames)) + (all.Length > maxNames ? $" and {all.Length - maxNames} more" : "");
+    }
+
     /// <summary>Marks each line of a log or a diff, so that no line can pass for EtcdHa's own.</summary>
     public static string SetOff(string text)
         => string.Join('\n', text.TrimEnd('\n').Split('\n').Select(line => "  | " + Sanitize(Cut(line.TrimEnd('\r'), MaxSentence))));

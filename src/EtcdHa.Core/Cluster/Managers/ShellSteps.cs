@@ -10,6 +10,9 @@ internal static class ShellSteps
 {
     public const string Kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 
+    /// <summary>Returns the options that send kubectl to one API server. For null, kubectl uses the server in admin.conf.</summary>
+    public static string[] KubectlServer(Uri? url) => url is null ? [] : [$"--server={url}", "--tls-server-name=kubernetes"];
+
     /// <summary>Returns a sentence, followed by commands that run as root.</summary>
     public static Message Step(Message sentence, params IEnumerable<string> commands)
         => commands.Aggregate(sentence, (before, command) => before + Command($"sudo {command}"));

@@ -120,7 +120,7 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
     // Only an error about the value itself may lead to the advice to delete it. A timeout, a webhook or a KMS plugin must not.
     private async Task<(Outcome Outcome, string[] Lines)> RunAsync(string[] arguments, CancellationToken cancellationToken)
     {
-        string[] own = manifest is null ? [] : [$"--server={ApiServerHost.UrlOf(manifest)}", "--tls-server-name=kubernetes"];
+        string[] own = ShellSteps.KubectlServer(manifest is null ? null : ApiServerHost.UrlOf(manifest));
         string script = $$"""
             set -- {{PosixShell.Join([.. own, .. arguments])}}
             { error=$(timeout 100 {{ShellSteps.Kubectl}} --cache-dir=/dev/null "$@" 2>&1 >&4); } 4>&1 && exit

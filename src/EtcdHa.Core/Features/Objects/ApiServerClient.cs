@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
@@ -87,9 +88,7 @@ internal sealed partial class ApiServerClient(ClusterContext context)
     private static async Task<KubectlResult> RunAsync(
         ApiServerHost server, IEnumerable<string> arguments, string input, CancellationToken cancellationToken)
     {
-        // Without a manifest, the address in admin.conf is all that is known about the API server.
-        string[] options =
-            server.Found.Manifest is { } manifest ? [$"--server={ApiServerHost.UrlOf(manifest)}", "--tls-server-name=kubernetes"] : [];
+        string[] options = ShellSteps.KubectlServer(server.Found.Manifest is { } manifest ? ApiServerHost.UrlOf(manifest) : null);
         string words = string.Join(' ', options.Concat(arguments).Select(PosixShell.Quote));
         RemoteOutput output = await server.Session.RunAsync(
             "run kubectl", $"printf %s {PosixShell.Quote(input)} | {KubeadmConfigMap.Kubectl} {words}\n", Timeout, cancellationToken,

@@ -74,8 +74,10 @@ internal sealed class ControllerSearch(ClusterContext context, ClusterObjects cl
         ];
         if (obstacles.Length > 0)
         {
-            string lines = string.Join('\n', obstacles.Select(line => $"  {TerminalText.Line(line, TerminalText.MaxSentence)}"));
-            throw new EtcdClusterException(EtcdError.ControllerManagerNotStoppable, (Message)lines) { Subject = context.Topology };
+            throw new EtcdClusterException(EtcdError.ControllerManagerNotStoppable, TerminalText.IndentedLines(obstacles))
+            {
+                Subject = context.Topology,
+            };
         }
     }
 

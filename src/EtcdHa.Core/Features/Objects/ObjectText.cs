@@ -9,12 +9,7 @@ internal static class ObjectText
     private const int MaxProblems = 20;
     private const string Runbook = "about_EtcdHa_DeletedObjects";
 
-    /// <summary>Joins names, and counts those that do not fit.</summary>
-    public static string List(IEnumerable<object> names)
-    {
-        object[] all = [.. names];
-        return string.Join(", ", all.Take(MaxNames)) + (all.Length > MaxNames ? $" and {all.Length - MaxNames} more" : "");
-    }
+    public static string List(IEnumerable<object> names) => TerminalText.List(names, MaxNames);
 
     /// <summary>Joins keys. Claims, volumes and Secrets come first, so that they are not among those that are only counted.</summary>
     public static string List(IEnumerable<ObjectKey> keys) => List(keys.OrderByDescending(key => key.HoldsData).Cast<object>());

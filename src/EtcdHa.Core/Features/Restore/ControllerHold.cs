@@ -130,8 +130,10 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
     {
         if (_obstacles.Count > 0)
         {
-            string lines = string.Join('\n', _obstacles.Select(line => $"  {TerminalText.Line(line, TerminalText.MaxSentence)}"));
-            throw new EtcdClusterException(EtcdError.ControllersNotHeld, (Message)lines) { Subject = context.Topology };
+            throw new EtcdClusterException(EtcdError.ControllersNotHeld, TerminalText.IndentedLines(_obstacles))
+            {
+                Subject = context.Topology,
+            };
         }
 
         return Task.CompletedTask;

@@ -32,8 +32,6 @@ internal sealed record SalvagedObjects(bool HasKubernetes, IReadOnlySet<string> 
         static bool NamesControlPlane(ObjectKey key) => key is { ResourceType: "endpoints", FullName: "default/kubernetes" }
             || key.Text.StartsWith("/registry/pods/kube-system/kube-controller-manager-", StringComparison.Ordinal);
 
-        static string Sentence(IGrouping<string, ObjectKey> same)
-            => $"{same.Key} {string.Join(", ", same.Take(MaxNames))}"
-                + (same.Count() > MaxNames ? $" and {same.Count() - MaxNames} more." : ".");
+        static string Sentence(IGrouping<string, ObjectKey> same) => $"{same.Key} {TerminalText.List(same, MaxNames)}.";
     }
 }

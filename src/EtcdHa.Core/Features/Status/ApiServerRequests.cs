@@ -35,7 +35,7 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
     public static HostQuery<ApiServerRequests?> Query(Uri? local, TimeSpan timeout)
     {
         int seconds = (int)Math.Ceiling(timeout.TotalSeconds);
-        string own = local is null ? "" : PosixShell.Join($"--server={local}", "--tls-server-name=kubernetes");
+        string own = PosixShell.Join(ShellSteps.KubectlServer(local));
 
         // With --raw, kubectl writes no discovery cache. The pipe runs the requests at the same time, and keeps their lines apart.
         string script = string.Create(CultureInfo.InvariantCulture, $$"""
