@@ -38,10 +38,9 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
             DataPosition? position = await HostDatabase.PositionAsync(context.Hosts, member, Source!, token);
             string path = Path.Combine(folder, OtherDatabase.FileName(member, Source!, position?.Revision));
             RemoteFile source = await RemoteFile.OpenAsync(session, Source!, token);
-            string? sha256 = null;
             await SnapshotFile.WriteAsync(
-                path, async file => sha256 = await source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), token),
-                part => Task.Run(() => downloaded.Add(Verified(part, sha256, member, token) with { Path = path }), token),
+                path, file => source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), token),
+                part => Task.Run(() => downloaded.Add(SnapshotVerifier.Read(part, token) with { Path = path }), token),
                 createsFolder: true);
         }
     }
@@ -155,18 +154,6 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         static bool IsTruncated(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    private static EtcdSnapshot Verified(string path, string? sha256, EtcdMember member, CancellationToken cancellationToken)
-    {
-        EtcdSnapshot snapshot = SnapshotVerifier.Read(path, cancellationToken);
-        if (snapshot.Sha256 != sha256)
-        {
-            throw new EtcdClusterException(
-                EtcdError.SnapshotCorrupt, member, "the checksum of the downloaded copy does not match the file on the host");
-        }
-
-        return snapshot;
-    }
-
     private void ReportProgress(EtcdMember member, long received, RemoteFile source)
         => context.Events.Progress(member, $"{EtcdHealthText.Size(received)} of {EtcdHealthText.Size(source.Length)}");
 
@@ -194,17 +181,15 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         string path = Path.Combine(folder, BackupWriter.SnapshotName);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         RemoteFile source = await RemoteFile.OpenAsync(session, backup.Path, cancellationToken);
-        string? sha256 = null;
         await SnapshotFile.WriteAsync(
-            path,
-            async file => sha256 = await source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), cancellationToken),
+            path, file => source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), cancellationToken),
             _ => Task.CompletedTask);
         context.Events.Progress(member, "Checking the snapshot");
 
         // Members that have lost data, or that were restored since, would call a good backup different.
         bool isComparable = cluster.Break is null && backup.ClusterId == cluster.Id;
         EtcdSnapshot snapshot = await _inspector.CheckAsync(
-            isComparable ? cluster.View : null, member, Verified(path, sha256, member, cancellationToken), cancellationToken);
+            isComparable ? cluster.View : null, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         string? uid = backup.Uid ?? snapshot.ClusterUid ?? (backup.ClusterId == cluster.Id ? cluster.Uid : null);
         return _inspector.Describe(member, backup.Time, backup.ClusterId, uid, snapshot) with
         {

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host.Files;
 
@@ -87,16 +86,7 @@ internal sealed class OpenSnapshot : IDisposable
         {
             FileStream copy = CreateTemporary(folder);
             unfinished = copy;
-            using var hash = SHA256.Create();
-            await using var hashing = new CryptoStream(copy, hash, CryptoStreamMode.Write, leaveOpen: true);
-            string expected = await source.DownloadAsync(hashing, _ => { }, cancellationToken);
-            await hashing.FlushFinalBlockAsync(cancellationToken);
-            if (!Convert.ToHexString(hash.Hash!).Equals(expected, StringComparison.OrdinalIgnoreCase))
-            {
-                throw new EtcdClusterException(
-                    EtcdError.SnapshotCorrupt, source.Session.HostName, $"the download and {source.Path} have different checksums");
-            }
-
+            await source.DownloadAsync(copy, _ => { }, cancellationToken);
             unfinished = null;
             return copy;
         }

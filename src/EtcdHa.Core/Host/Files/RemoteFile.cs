@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
@@ -103,21 +104,27 @@ internal sealed record RemoteFile(HostSession Session, string Path, long Length)
     /// Downloads the file. After a dropped connection, the download continues where it stopped. No process may write to the file meanwhile.
     /// </summary>
     /// <param name="progress">Receives the number of bytes received so far.</param>
-    /// <returns>The SHA-256 that the host computed. The caller must compare it with the SHA-256 of the copy.</returns>
-    public async Task<string> DownloadAsync(Stream target, Action<long> progress, CancellationToken cancellationToken)
+    /// <exception cref="EtcdClusterException"><c>SnapshotCorrupt</c>: the host has computed another checksum.</exception>
+    public async Task DownloadAsync(Stream target, Action<long> progress, CancellationToken cancellationToken)
     {
         long received = 0;
+        using var checksum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var data = new RemoteStream { Write = Write };
         Task<string> hash = HashAsync(cancellationToken);
         Task<RemoteOutput> copy = Session.StreamAsync(
             "download the snapshot", IdleTimeout, () => (From(received) + "\n", data), cancellationToken);
         await Task.WhenAll(copy, hash);
         (await copy).ThrowIfFailed();
-        return await hash;
+        if (!Convert.ToHexString(checksum.GetCurrentHash()).Equals(await hash, StringComparison.OrdinalIgnoreCase))
+        {
+            throw new EtcdClusterException(
+                EtcdError.SnapshotCorrupt, Session.HostName, $"the download and {Path} have different checksums");
+        }
 
         void Write(ReadOnlyMemory<byte> bytes)
         {
             target.Write(bytes.Span);
+            checksum.AppendData(bytes.Span);
             received += bytes.Length;
             progress(received);
         }

@@ -52,10 +52,23 @@ public sealed class RemoteFileTests
         connector.OnCommand = number => number == before + 2 ? new() { BreakOutputAt = 2_000_000 } : null;
         using var copy = new MemoryStream();
 
-        Assert.Equal(Sha256, await file.DownloadAsync(copy, _ => { }, Token));
+        await file.DownloadAsync(copy, _ => { }, Token);
 
         Assert.Equal(Data, copy.ToArray());
         Assert.Equal(3, connector.Connections);
+    }
+
+    [Fact]
+    public async Task A_download_fails_if_its_checksum_differs_from_that_of_the_file()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        await UploadAsync(host, host.Session, Sha256);
+        host.Install("tail", "echo other");
+        RemoteFile file = await RemoteFile.OpenAsync(host.Session, Remote, Token);
+
+        EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => file.DownloadAsync(Stream.Null, _ => { }, Token));
+
+        Assert.Equal("SnapshotCorrupt", error.ErrorId);
     }
 
     private static async Task UploadAsync(TestHost host, HostSession session, string sha256)
