@@ -52,9 +52,9 @@ internal static class HostDatabase
     }
 
     /// <summary>Returns the damage in the few pages that hold the revision; null if they are valid, or could not be read.</summary>
-    public static Task<string?> DamageAsync(ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
+    public static Task<string?> DamageAsync(RemoteFile database, CancellationToken cancellationToken)
     {
-        return ReadAsync(hosts, member, path, Read, cancellationToken);
+        return ReadAsync(() => Task.FromResult(database), Read, cancellationToken);
 
         string? Read(Stream file)
         {
@@ -70,13 +70,20 @@ internal static class HostDatabase
         }
     }
 
-    private static async Task<T?> ReadAsync<T>(
+    private static Task<T?> ReadAsync<T>(
         ClusterHosts hosts, EtcdMember member, string path, Func<Stream, T> read, CancellationToken cancellationToken)
+    {
+        return ReadAsync(OpenAsync, read, cancellationToken);
+
+        async Task<RemoteFile> OpenAsync()
+            => await RemoteFile.OpenAsync(await hosts.OpenAsync(member, cancellationToken), path, cancellationToken);
+    }
+
+    private static async Task<T?> ReadAsync<T>(Func<Task<RemoteFile>> open, Func<Stream, T> read, CancellationToken cancellationToken)
     {
         try
         {
-            HostSession session = await hosts.OpenAsync(member, cancellationToken);
-            await using var file = new Pages(await RemoteFile.OpenAsync(session, path, cancellationToken), cancellationToken);
+            await using var file = new Pages(await open(), cancellationToken);
 
             // A dedicated thread, because each read blocks until the host has sent the data.
             return await Task.Factory.StartNew(() => read(file), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);

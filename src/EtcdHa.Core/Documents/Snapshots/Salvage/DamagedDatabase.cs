@@ -9,6 +9,7 @@ internal sealed class DamagedDatabase
     private static readonly string[] AuthBuckets = ["auth", "authRoles", "authUsers"];
 
     private readonly RootPage[] _roots;
+    private readonly Lazy<RootPage?> _rootWithAuth;
 
     /// <param name="file">A seekable stream with any content. It must stay open.</param>
     public DamagedDatabase(Stream file, CancellationToken cancellationToken)
@@ -17,6 +18,8 @@ internal sealed class DamagedDatabase
         Scan = new(file, cancellationToken);
         RootPage[] roots = RootPage.AllOf(file, Scan, cancellationToken);
         RootPage? named = Array.Find(roots, root => (ulong)root.Id == Scan.Meta?.Root);
+
+        // A first tree shows which values are current. It may include forged pages, so it is built again without them.
         Scan.ForgetPagesInValues(TreeOf(named ?? roots.FirstOrDefault()).Has);
         roots = [.. roots.Where(root => Scan.Roots.ContainsKey(root.Id))];
         KeyTree own = TreeOf(named);
@@ -28,6 +31,9 @@ internal sealed class DamagedDatabase
             : roots.Select(TreeOf).FirstOrDefault(tree => tree.IsComplete) ?? TreeOf(roots.FirstOrDefault());
         IsIntact = HasChecksum || own.IsComplete;
         _roots = [.. roots.OrderByDescending(root => root == Tree.Root)];
+
+        // Users without their roles, or the setting without the users, would lock every client out.
+        _rootWithAuth = new(() => Array.Find(_roots, root => AuthBuckets.All(bucket => root.Read(bucket) is not null)));
 
         KeyTree TreeOf(RootPage? root) => new(Scan, root, roots);
     }
@@ -49,9 +55,6 @@ internal sealed class DamagedDatabase
     /// <summary>Empty if the member list is lost.</summary>
     public IReadOnlyList<EtcdSnapshotMember> Members => SnapshotContent.Decode("members", Read("members") ?? []).Members;
 
-    // Users without their roles, or the setting without the users, would lock every client out.
-    private RootPage? RootWithAuth => Array.Find(_roots, root => AuthBuckets.All(bucket => root.Read(bucket) is not null));
-
     /// <summary>Returns a sentence for each kind of record that cannot be carried over.</summary>
     public IEnumerable<string> Losses()
     {
@@ -65,7 +68,7 @@ internal sealed class DamagedDatabase
             yield return "The list of the leases is damaged. Only the leases of the salvaged keys were kept.";
         }
 
-        if (RootWithAuth is not { } root)
+        if (_rootWithAuth.Value is not { } root)
         {
             yield return "etcd's users and roles are lost, if it had any. Authentication is disabled in the salvaged backup.";
         }
@@ -85,7 +88,7 @@ internal sealed class DamagedDatabase
 
         foreach (string bucket in AuthBuckets)
         {
-            Write(bucket, RootWithAuth?.Read(bucket) ?? []);
+            Write(bucket, _rootWithAuth.Value?.Read(bucket) ?? []);
         }
 
         // Only the last version of each key is written, so no client may read or watch an earlier revision.
