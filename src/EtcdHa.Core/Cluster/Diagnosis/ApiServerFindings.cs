@@ -1,6 +1,8 @@
+using System.Text;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdActionCondition;
@@ -39,6 +41,43 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             { Works: false } => "not ready",
             _ => host.ApiServer!.Processes is [] ? "not ready" : "unknown",
         };
+
+    /// <summary>Returns the commands that delete keys through etcd's gateway. The API server cannot delete what it cannot read.</summary>
+    public static Message Deletion(EtcdTopology topology, EtcdMember member, IEnumerable<ObjectKey> keys) => ShellSteps.Step(
+        $"On {member}, delete the unreadable values from etcd:",
+        from key in keys
+        let request = $$"""{"key":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Text))}}"}"""
+        select $"curl -fsS {ShellSteps.TlsOptions(topology, member)} -d {PosixShell.Quote(request)} "
+            + PosixShell.Word(member.ListenClientUrl(topology) + "/v3/kv/deleterange"));
+
+    public static IEnumerable<Finding> OfUnreadable(ClusterFacts facts)
+    {
+        if (Listing(facts.OwnControlPlane) is not { Objects: { UnlistableTypes: [_, ..] } objects } host)
+        {
+            yield break;
+        }
+
+        // An extension API server or a conversion webhook may get its Pods only after the end of the hold.
+        if (objects.Unreadable.Count == 0)
+        {
+            yield return new(
+                ObjectsUnreadable, host.Stopped.Contains(StoppedControlPlane.Held) ? Info : Warning, host.Host,
+                $"{objects.Problem}, but no damaged value was found",
+                Proposals.Manual("Run kubectl get for that type to see the error. Check the encryption keys and conversion webhooks."));
+            yield break;
+        }
+
+        Proposal delete = Proposals.Manual(Deletion(facts.Topology, facts.View.Endpoint!, objects.Unreadable)).Discarding(
+            $"{string.Join(", ", objects.Unreadable)}, unless you have an older backup or the manifests", DataIsUnwanted,
+            "the API server has all its earlier encryption keys");
+        Proposal check = Proposals.Manual("So many unreadable values usually have another cause than damage. Compare the API server's "
+            + "encryption keys and its version with those that wrote them.");
+        Proposal[] steps = objects.HasMany ? [check, delete.If(ProblemPersists, "other objects of that type are readable")] : [delete];
+        yield return new(ObjectsUnreadable, Critical, host.Host, objects.Problem!, steps) { IsCause = true };
+    }
+
+    public static ControlPlaneCheck? Listing(IEnumerable<ControlPlaneCheck> hosts)
+        => hosts.Where(host => host.Objects?.UnlistableTypes is not null).MinBy(host => host.Objects!.Unreadable.Count);
 
     // A lease outlives its API server by up to 15 seconds, so it counts only where no answer contradicts it.
     private static bool IsInUse(ClusterFacts facts)

@@ -50,7 +50,7 @@ internal static class ClusterDiagnosis
         NodeFindings.Of,
         KubeadmConfigFindings.OfKubelet,
         KubeadmConfigFindings.OfFlags,
-        ControllerHoldFindings.OfUnreadable,
+        ApiServerFindings.OfUnreadable,
         ApiServerFindings.Of,
         ControllerFindings.Of,
         ControllerHoldFindings.Of,

@@ -1,10 +1,6 @@
-using System.Text;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -15,40 +11,6 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class ControllerHoldFindings
 {
     private static readonly StoppedControlPlane Pods = StoppedControlPlane.Held;
-
-    /// <summary>Returns the commands that delete keys through etcd's gateway. The API server cannot delete what it cannot read.</summary>
-    public static Message Deletion(EtcdTopology topology, EtcdMember member, IEnumerable<ObjectKey> keys) => ShellSteps.Step(
-        $"On {member}, delete the unreadable values from etcd:",
-        from key in keys
-        let request = $$"""{"key":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Text))}}"}"""
-        select $"curl -fsS {ShellSteps.TlsOptions(topology, member)} -d {PosixShell.Quote(request)} "
-            + PosixShell.Word(member.ListenClientUrl(topology) + "/v3/kv/deleterange"));
-
-    public static IEnumerable<Finding> OfUnreadable(ClusterFacts facts)
-    {
-        if (Listing(facts.OwnControlPlane) is not { Objects: { UnlistableTypes: [_, ..] } objects } host)
-        {
-            yield break;
-        }
-
-        // An extension API server or a conversion webhook may get its Pods only after the end of the hold.
-        if (objects.Unreadable.Count == 0)
-        {
-            yield return new(
-                ObjectsUnreadable, host.Stopped.Contains(Pods) ? Info : Warning, host.Host,
-                $"{objects.Problem}, but no damaged value was found",
-                Proposals.Manual("Run kubectl get for that type to see the error. Check the encryption keys and conversion webhooks."));
-            yield break;
-        }
-
-        Proposal delete = Proposals.Manual(Deletion(facts.Topology, facts.View.Endpoint!, objects.Unreadable)).Discarding(
-            $"{string.Join(", ", objects.Unreadable)}, unless you have an older backup or the manifests", DataIsUnwanted,
-            "the API server has all its earlier encryption keys");
-        Proposal check = Proposals.Manual("So many unreadable values usually have another cause than damage. Compare the API server's "
-            + "encryption keys and its version with those that wrote them.");
-        Proposal[] steps = objects.HasMany ? [check, delete.If(ProblemPersists, "other objects of that type are readable")] : [delete];
-        yield return new(ObjectsUnreadable, Critical, host.Host, objects.Problem!, steps) { IsCause = true };
-    }
 
     public static IEnumerable<Finding> Of(ClusterFacts facts)
     {
@@ -61,7 +23,7 @@ internal static class ControllerHoldFindings
         ControlPlaneCheck[] free = [.. facts.OwnControlPlane.Where(host => host.ApiServer?.Exists == true).Except(held)];
         string evidence = $"{Pods} are stopped on {Names(held)} for the restore of a salvaged backup"
             + (free.Length > 0 ? $", but not on {Names(free)}" : ", so Kubernetes creates no Pods");
-        ControlPlaneCheck host = Listing(held) ?? held[0];
+        ControlPlaneCheck host = ApiServerFindings.Listing(held) ?? held[0];
         Proposal retain = Proposals.Manual(ShellSteps.Step(
             $"On {host.Host}, set all volumes to Retain, so that a lost claim cannot cost its storage. Note their present policies:",
             $"{ShellSteps.Kubectl} get pv",
@@ -81,9 +43,6 @@ internal static class ControllerHoldFindings
 
     private static IEnumerable<ControlPlaneCheck> Held(ClusterFacts facts)
         => facts.OwnControlPlane.Where(host => host.Stopped.Contains(Pods));
-
-    private static ControlPlaneCheck? Listing(IEnumerable<ControlPlaneCheck> hosts)
-        => hosts.Where(host => host.Objects?.UnlistableTypes is not null).MinBy(host => host.Objects!.Unreadable.Count);
 
     // If the API server works but the host has no kubectl, only the operator can know about the volumes.
     private static string? WhyNotYet(ClusterFacts facts, ControlPlaneCheck host) => host.Objects switch
