@@ -118,15 +118,18 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
     }
 
     // Only an error about the value itself may lead to the advice to delete it. A timeout, a webhook or a KMS plugin must not.
+    // An error quotes the object's name, which can have a word such as "json".
     private async Task<(Outcome Outcome, string[] Lines)> RunAsync(string[] arguments, CancellationToken cancellationToken)
     {
         string[] own = ShellSteps.KubectlServer(manifest is null ? null : ApiServerHost.UrlOf(manifest));
         string script = $$"""
             set -- {{PosixShell.Join([.. own, .. arguments])}}
             { error=$(timeout 100 {{ShellSteps.Kubectl}} --cache-dir=/dev/null "$@" 2>&1 >&4); } 4>&1 && exit
+            without_names() { sed 's/(get [^)]*)//g; s/ "[^" ]*"//g; s,/registry/[^ ]*,,g'; }
             case $error in
-                *webhook* | *'rpc error'* | *'no matching'*) exit {{(int)Outcome.Failure}} ;;
-                *'Error from server'*) printf %s "$error" | grep -qiE '{{DecodingErrors}}' && exit {{(int)Outcome.Unreadable}} ;;
+                *webhook* | *'rpc error'* | *'no matching'* | *'(Forbidden)'*) exit {{(int)Outcome.Failure}} ;;
+                *'Error from server'*)
+                    printf %s "$error" | without_names | grep -qiE '{{DecodingErrors}}' && exit {{(int)Outcome.Unreadable}} ;;
             esac
             exit {{(int)Outcome.Failure}}
 
