@@ -28,7 +28,7 @@ internal sealed record ClusterRecord(Timeline Timeline, string Uid, long Revisio
             + ShellScript.Load("cluster-records.sh");
 
     public static HostQuery<IReadOnlyList<ClusterRecord>> Query { get; } = new(
-        Functions + "print_records 'cluster-record|'",
+        Functions + "print_records 'cluster-record|' report_unreadable",
         answer => [.. answer.Values("cluster-record").Select(Parse).OfType<ClusterRecord>()]);
 
     public string ClusterId => Timeline.ClusterId;

@@ -1,8 +1,10 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.BackupTimer;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Tests.Configuration.Topology;
 
@@ -12,6 +14,8 @@ namespace EtcdHa.Core.Tests.Host;
 [Integration]
 public sealed class FailedReadTests
 {
+    private const string Backup = BackupScript.Folder + "/c-2026-12-23T080000Z-r2";
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -24,6 +28,52 @@ public sealed class FailedReadTests
         HostEtcd etcd = await host.Session.QueryAsync(HostEtcd.Query(Samples.Guide(), Samples.Guide().Members[0]), Token);
 
         Assert.Empty(etcd.Volumes.Empty);
+    }
+
+    [Theory]
+    [InlineData(ClusterRecord.Folder, true)]
+    [InlineData(ClusterRecord.Folder + "/c", true)]
+    [InlineData(ClusterRecord.Folder + "/c", false)]
+    [InlineData(BackupScript.Folder, true)]
+    [InlineData(Backup + ".db", true)]
+    [InlineData(Backup + ".info", false)]
+    public async Task An_unreadable_record_or_backup_is_reported(string path, bool failsLookups)
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        if (failsLookups)
+        {
+            host.FailLookups(path);
+        }
+        else
+        {
+            host.Write(Backup + ".db", "");
+            host.FailReads(path);
+        }
+
+        Assert.Equal(path, Assert.Single((await InspectAsync(host)).ReadFailures).Path);
+    }
+
+    [Fact]
+    public async Task A_missing_or_empty_record_is_no_read_failure()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        Assert.Empty((await InspectAsync(host)).ReadFailures);
+        host.Write(ClusterRecord.Folder + "/c", "");
+        host.Write(Backup + ".db", "");
+
+        Assert.Empty((await InspectAsync(host)).ReadFailures);
+    }
+
+    [Fact]
+    public async Task An_unreadable_record_is_not_replaced()
+    {
+        await using TestHost host = await TestHost.CreateAsync();
+        host.FailReads(ClusterRecord.Folder + "/c");
+        string script = ClusterRecord.WriteScript(new ClusterRecord(new("c"), "00000000-0000-0000-0000-00000000000a", 10));
+
+        (await host.Session.RunAsync("write", script, TimeSpan.FromSeconds(30), Token)).ThrowIfFailed();
+
+        Assert.Single((await InspectAsync(host)).ReadFailures);
     }
 
     [Fact]
@@ -58,4 +108,7 @@ public sealed class FailedReadTests
 
         Assert.True(File.Exists(host["/var/lib/etcd/restore/snapshot.db"]));
     }
+
+    private static Task<InspectedHost> InspectAsync(TestHost host)
+        => host.Session.QueryAsync(InspectedHost.Query(Samples.Guide(), Samples.Guide().Members[0]), Token);
 }

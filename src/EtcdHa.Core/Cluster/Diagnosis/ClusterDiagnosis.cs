@@ -15,6 +15,7 @@ internal static class ClusterDiagnosis
         AccessFindings.OfLocks,
         MountFindings.Of,
         DiskErrorFindings.Of,
+        DiskErrorFindings.OfRecordsAndBackups,
         ManifestFindings.Of,
         SplitFindings.OfReturnedHosts,
         UnfinishedFindings.OfMigration,

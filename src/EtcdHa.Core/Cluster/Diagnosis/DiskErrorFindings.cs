@@ -10,6 +10,8 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Diagnoses data that cannot be read. After a storage outage, a file system check usually brings all of it back.</summary>
 internal static class DiskErrorFindings
 {
+    private const int MaxFiles = 3;
+
     public static IEnumerable<Finding> Of(ClusterFacts facts)
     {
         foreach (InspectedHost host in facts.Hosts)
@@ -18,7 +20,7 @@ internal static class DiskErrorFindings
             {
                 yield return new(
                     EtcdFindingId.MemberDataUnavailable, EtcdFindingSeverity.Critical, host.Member.Name,
-                    $"{failure.Path} cannot be read: {failure.Error}. The data may be intact", Steps(facts, host, failure))
+                    $"{failure}. The data may be intact", Steps(facts, host, failure))
                 {
                     Stops = facts.IsHealthy(host.Member) ? [] : [host.Member.Name],
                 };
@@ -26,11 +28,22 @@ internal static class DiskErrorFindings
         }
     }
 
+    public static IEnumerable<Finding> OfRecordsAndBackups(ClusterFacts facts) =>
+        from host in facts.Hosts
+        where host.ReadFailures.Count > 0
+        let files = TerminalText.List(host.ReadFailures, MaxFiles)
+        select new Finding(
+            EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, host.Member.Name,
+            $"the host may have backups or records of the cluster's history that this status lacks, because {files}",
+            Proposals.Manual(ReadKernelLog(host.Member), host.Member).As(EtcdActionKind.Inspect));
+
+    private static Message ReadKernelLog(EtcdMember member) => ShellSteps.Step(
+        $"On {member}, read the kernel log, and fix any fault of the storage:", "journalctl -k -p warning -n 30 --no-pager");
+
     private static IEnumerable<Proposal> Steps(ClusterFacts facts, InspectedHost host, ReadFailure failure)
     {
         EtcdMember member = host.Member;
-        Message readLog = ShellSteps.Step(
-            $"On {member}, read the kernel log, and fix any fault of the storage:", "journalctl -k -p warning -n 30 --no-pager");
+        Message readLog = ReadKernelLog(member);
         if (facts.IsHealthy(member))
         {
             return StopServing(facts, member).Prepend(Proposals.Manual(readLog, member).As(EtcdActionKind.Inspect));

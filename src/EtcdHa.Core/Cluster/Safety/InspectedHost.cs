@@ -32,6 +32,9 @@ internal sealed partial record InspectedHost(
 
     public IReadOnlyList<ScheduledBackup> Backups { get; init; } = [];
 
+    /// <summary>Why <see cref="Records"/> or <see cref="Backups"/> may be incomplete.</summary>
+    public IReadOnlyList<ReadFailure> ReadFailures { get; init; } = [];
+
     public IReadOnlyList<OtherDatabase> OtherDatabases { get; init; } = [];
 
     /// <summary>The databases that the status has verified, by their paths.</summary>
@@ -266,6 +269,7 @@ internal sealed partial record InspectedHost(
                 IsControlPlaneStopped = answer.Of(isStopped),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),
+                ReadFailures = [.. ReadFailure.In(ClusterRecord.Folder, answer), .. ReadFailure.In(BackupScript.Folder, answer)],
                 KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null
                     : answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
             };

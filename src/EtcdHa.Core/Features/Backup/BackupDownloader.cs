@@ -53,6 +53,7 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
     /// <param name="count">The number of intact backups to download.</param>
     /// <param name="onDownloaded">Receives each backup, newest first.</param>
     /// <exception cref="EtcdClusterException"><c>ScheduledBackupNotFound</c>: no host has a scheduled backup.</exception>
+    /// <exception cref="EtcdHostException"><c>HostFileUnreadable</c>: no backup was found, but a host could not list its own.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> onDownloaded, CancellationToken cancellationToken)
     {
@@ -78,6 +79,22 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
                 .ThenByDescending(g => g.Any(f => f.Backup.ClusterId == current)).ThenByDescending(g => g.Max(f => f.Backup.Time))
                 .SelectMany(g => ClusterHistory.BestFirst(g, f => KnownRevision.Of(f.Backup, f.Member), f => f.Backup.Time)),
         ];
+        EtcdHostException[] unread =
+        [
+            .. from host in found
+               where host.Host.ReadFailure is not null
+               select new EtcdHostException(EtcdError.HostFileUnreadable, host.Member, host.Host.ReadFailure) { Subject = host.Member },
+        ];
+        if (newest.Length == 0 && unread.Length > 0)
+        {
+            throw unread[0];
+        }
+
+        foreach (EtcdHostException error in unread)
+        {
+            context.Events.Warning($"A newer backup may exist. {error.Message}");
+        }
+
         if (newest.Length == 0 && Source is not null)
         {
             throw new EtcdClusterException(EtcdError.DataCopyNotFound, Source, string.Join(", ", sources)) { Subject = context.Topology };

@@ -260,6 +260,7 @@ internal sealed class BackupSchedule(ClusterContext context)
             { HasFailed: true } => EtcdBackupScheduleState.Failing,
             { CopyError: not null } => EtcdBackupScheduleState.CopyFailing,
             { HasOpenBreak: true } => EtcdBackupScheduleState.TimelineBreak,
+            { ReadFailure: not null } => EtcdBackupScheduleState.Unknown,
             _ => EtcdBackupScheduleState.Ok,
         };
         string reason = state switch
@@ -268,6 +269,7 @@ internal sealed class BackupSchedule(ClusterContext context)
             EtcdBackupScheduleState.CopyFailing => found.CopyError!,
             EtcdBackupScheduleState.TimelineBreak
                 => "the cluster's history has a break; suspend the expiry of off-site copies, and run Get-EtcdCluster",
+            EtcdBackupScheduleState.Unknown => found.ReadFailure!.ToString(),
             _ => found.StatusMessage ?? "the backup has not run yet",
         };
         IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);

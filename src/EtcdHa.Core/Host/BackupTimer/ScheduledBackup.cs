@@ -13,9 +13,9 @@ internal sealed partial record ScheduledBackup(string Path, string ClusterId, Da
     public static HostQuery<IReadOnlyList<ScheduledBackup>> Query { get; } = new(
         $$"""
         for file in {{BackupScript.Folder}}/*.db; do
-            [ -f "$file" ] || continue
+            [ -f "$file" ] || { report_unreadable "$file"; continue; }
             info=
-            [ ! -f "${file%.db}.info" ] || read -r info < "${file%.db}.info" || :
+            { [ -f "${file%.db}.info" ] && read -r info < "${file%.db}.info"; } || report_unreadable "${file%.db}.info"
             printf 'backup-file|%s|%s\n' "$file" "$info"
         done
 

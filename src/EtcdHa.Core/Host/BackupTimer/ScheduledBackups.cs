@@ -51,6 +51,9 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     /// <summary>Why the host cannot copy its backups to other storage; null if copying works or is not configured.</summary>
     public string? CopyError { get; init; }
 
+    /// <summary>Null unless <see cref="Backups"/> may be incomplete.</summary>
+    public ReadFailure? ReadFailure { get; init; }
+
     private IReadOnlyList<ClusterRecord> Records { get; init; } = [];
 
     public static HostQuery<ScheduledBackups> Query(EtcdTopology topology, EtcdMember member)
@@ -60,6 +63,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         {
             ClusterId = answer.Of(data).Metadata is { } ids ? EtcdIds.Hex(ids.ClusterId) : null,
             Records = answer.Of(ClusterRecord.Query),
+            ReadFailure = ReadFailure.In(BackupScript.Folder, answer).FirstOrDefault(),
         })
         {
             Steps = [new UnitStep(BackupUnits.Timer, [], ""), new UnitStep(BackupUnits.Service, [], "")],

@@ -2,7 +2,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>A failed read of a member's data. It shows a fault of the disk or the file system, and nothing about the data.</summary>
+/// <summary>A failed read on a host. It shows a fault of the disk or the file system, and nothing about the data.</summary>
 /// <param name="Error">The system's words, such as "Input/output error".</param>
 /// <param name="FileSystem">Null if unknown.</param>
 internal sealed record ReadFailure(string Path, string Error, MountedFileSystem? FileSystem)
@@ -17,6 +17,14 @@ internal sealed record ReadFailure(string Path, string Error, MountedFileSystem?
 
         return new(path, error, point.Length == 0 ? null : new(device, point, type));
     }
+
+    /// <summary>The failures that <c>report_unreadable</c> printed for a folder and its files.</summary>
+    public static IEnumerable<ReadFailure> In(string folder, RemoteAnswer answer) =>
+        from row in answer.Rows("read-failure", 2)
+        where row[1].StartsWith(folder, StringComparison.Ordinal)
+        select new ReadFailure(TerminalText.Line(row[1]), TerminalText.Line(row[0]), FileSystem: null);
+
+    public override string ToString() => $"{Path} cannot be read: {Error}";
 
     public EtcdHostException Refusal(string hostName, EtcdMember member)
         => new(EtcdError.DataDirectoryUnreadable, hostName, Path, Error) { Subject = member };

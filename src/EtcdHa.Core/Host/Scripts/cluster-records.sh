@@ -9,11 +9,12 @@ has_recorded_ca() {
 
 # Prints PREFIX, the cluster ID and the line of each record. On a Kubernetes node, a record is ignored if the CA has been replaced since.
 # kubeadm reset leaves the records, and the next kubeadm init on the same address has the same cluster ID.
-print_records() { # PREFIX
+print_records() { # PREFIX [COMMAND-FOR-A-FILE-THAT-WAS-NOT-READ]
     for file in "$records"/*; do
+        if [ ! -f "$file" ] || ! read -r line < "$file"; then "${2:-:}" "$file"; continue; fi
         # shellcheck disable=SC3013
         if [ -e "$node_kubeconfig" ] && [ "$node_ca" -nt "$file" ] && ! has_recorded_ca; then continue; fi
-        if [ -f "$file" ] && read -r line < "$file"; then printf '%s%s %s\n' "$1" "${file##*/}" "$line"; fi
+        printf '%s%s %s\n' "$1" "${file##*/}" "$line"
     done
 }
 
@@ -22,7 +23,11 @@ save_record() { # CLUSTER-ID UID REVISION TIMELINE HAS-UID-KEY
     mkdir -p -- "$records"
     is_newer=yes new=${4##*,}
     for file in "$records"/*; do
-        if [ ! -f "$file" ] || ! read -r old_uid old_revision old _ < "$file"; then continue; fi
+        if [ ! -f "$file" ] || ! read -r old_uid old_revision old _ < "$file"; then
+            # Unlike an empty record, an unreadable one may have a higher revision.
+            [ "${file##*/}" != "$1" ] || cat -- "$file" >/dev/null 2>&1 || is_newer=
+            continue
+        fi
         old=${old##*,}
         if [ "$old_uid" != "$2" ]; then
             rm -f -- "$file"

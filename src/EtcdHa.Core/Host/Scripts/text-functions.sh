@@ -4,6 +4,7 @@
 # "value_after FILE PREFIX" sets $value to the rest of the first line that starts with the prefix.
 # "prefixed PREFIX" prints each line of its input with the prefix.
 # "can_open PATH" sets $error if it fails. "is_absent PATH" is false after an I/O error, unlike "[ ! -e PATH ]". It needs LC_ALL=C.
+# "report_unreadable PATH" follows a failed test or read, and prints a line for ReadFailure.cs unless the file is only missing or empty.
 
 mentions() {
     # bash before 4.3 ends a line at its first NUL character.
@@ -24,3 +25,10 @@ prefixed() { while IFS= read -r line || [ -n "$line" ]; do printf '%s%s\n' "$1" 
 can_open() { error=$({ true < "$1"; } 2>&1); }
 means_absent() { case ${1##*: } in [Nn]'o such file'* | 'Not a directory'*) ;; *) return 1 ;; esac; }
 is_absent() { [ ! -e "$1" ] && ! can_open "$1" && means_absent "$error"; }
+report_unreadable() {
+    # A pattern also matches nothing if its directory cannot be listed.
+    case ${1##*/} in '*'*) set -- "${1%/*}" ;; esac
+    if is_absent "$1"; then return 0; fi
+    error=$(if [ -f "$1" ]; then head -c 1024 -- "$1"; else ls -L -- "$1"; fi 2>&1 >/dev/null) ||
+        means_absent "$error" || printf 'read-failure|%s|%s\n' "${error##*: }" "$1"
+}

@@ -81,6 +81,8 @@ internal static class Casebook
         ["disk: I/O error on a member that still serves"] = () => Unreadable(Healthy, "/var/lib/etcd"),
         ["disk: I/O error beside a dead host"] = () => Unreadable(External(Exited, Up, Dead), "/var/lib/etcd"),
         ["disk: I/O error on a shared file system"] = () => Unreadable(Logging(Stacked(Exited), Panic), "/var"),
+        ["disk: I/O error in the backup folder"] = ()
+            => WithFirstHost(Healthy, host => host with { ReadFailures = [new("/var/lib/etcdha/backups", "Input/output error", null)] }),
         ["disk: not mounted on one member"] = () => External(Up, Up, DownWithoutDisk),
         ["disk: not mounted on a single node"] = () => Stacked(EmptyWithoutDisk),
         ["disk: not mounted on three stacked nodes"] = () => Stacked(EmptyWithoutDisk, DownWithoutDisk, DownWithoutDisk),

@@ -41,6 +41,20 @@ public sealed class BackupTimerTests
                 .Where(row => row.Kind == EtcdDifferenceKind.BackupSchedule).Select(row => row.Target);
     }
 
+    [Fact]
+    public async Task A_schedule_whose_backups_cannot_be_listed_is_unknown_instead_of_stale()
+    {
+        await using TestCluster cluster = await TestCluster.CreateAsync();
+        cluster.Host.EmulateBackupTimer();
+        cluster.Topology = cluster.Topology with { BackupSchedule = Schedule };
+        cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
+        cluster.Host.FailLookups(BackupScript.Folder + "/c-2026-12-23T080000Z-r2.db");
+
+        EtcdBackupSchedule status = await BackupSchedule.ObserveAsync(cluster.Topology, cluster.Hosts, TimeProvider.System, Token);
+
+        Assert.Equal(EtcdBackupScheduleState.Unknown, status.State);
+    }
+
     // If another operator registered the schedule, only the hosts have it.
     [Theory]
     [InlineData(true)]

@@ -344,6 +344,15 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.NotEqual(earlier.Path, (await DownloadAsync(cluster, 1))[0].Path);
     }
 
+    [Fact]
+    public async Task An_unreadable_backup_folder_is_not_reported_as_one_without_backups()
+    {
+        await using TestCluster cluster = await StartAsync();
+        cluster.Host.FailLookups(BackupScript.Folder);
+
+        Assert.Equal("HostFileUnreadable", (await Assert.ThrowsAsync<EtcdHostException>(() => DownloadAsync(cluster, 1))).ErrorId);
+    }
+
     private static void Save(TestHost host, string name, byte[] data)
     {
         host.Write($"{BackupScript.Folder}/{name}", "");
