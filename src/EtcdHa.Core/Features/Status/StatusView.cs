@@ -160,11 +160,11 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             : later.Length == 0;
     }
 
-    // One line, without its command.
+    // One step, with its conditions and its loss, but without its command.
     private static IEnumerable<Message> WayOut(EtcdAction[] later) => later
         .Where(step => (step.Condition & (EtcdActionCondition.CauseRemains | EtcdActionCondition.ProblemPersists)) != 0)
         .OrderBy(step => step.Kind is EtcdActionKind.Start or EtcdActionKind.Inspect).Take(1)
-        .Select(step => (step with { Clauses = ["that cannot be fixed"], Task = step.Task.Summary("").TrimEnd() }).Instructions);
+        .Select(step => StepText.Of(step with { Task = step.Task.Summary("").TrimEnd(), CommandLine = null, Sequel = Message.Empty }));
 
     private IEnumerable<Message> Notes()
     {

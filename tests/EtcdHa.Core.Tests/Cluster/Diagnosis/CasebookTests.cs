@@ -42,6 +42,15 @@ public sealed class CasebookTests
         => Assert.InRange(Lines(ClusterStatus.Of(Casebook.Cases[name]())).Count(), 1, 24);
 
     [Fact]
+    public void The_short_status_shows_a_later_step_with_its_conditions_and_its_loss()
+    {
+        EtcdClusterStatus status = ClusterStatus.Of(Casebook.Cases["cause: read-only disk of a single node"]());
+        EtcdAction restore = status.NextSteps.First(step => step.Kind == EtcdActionKind.Restore);
+
+        Wording.Mentions(StatusView.Of(status).ToString(), [.. restore.Clauses, restore.DataLoss]);
+    }
+
+    [Fact]
     public void Every_finding_has_a_case() => Assert.Empty(Enum.GetValues<EtcdFindingId>()
         .Except(Casebook.Cases.Values.SelectMany(facts => ClusterStatus.Of(facts()).Findings).Select(finding => finding.Id)));
 
