@@ -199,6 +199,12 @@ internal sealed partial record ClusterFacts
     /// <summary>Whether all voters of the topology run, but are no majority of those in the stored member list.</summary>
     public bool AwaitsUnlistedVoters => StoredOthers() is not null && Voters.All(Runs);
 
+    /// <summary>The number of voters, from the stored member list if the topology lacks its majority. Only for display.</summary>
+    public int VoterCount => StoredOthers() is null ? Quorum.Voters : Math.Max(Quorum.Voters, StoredVoters.Length);
+
+    private EtcdSnapshotMember[] StoredVoters
+        => [.. Members.MaxBy(host => host.Position?.Index)?.StoredMembers?.Current.Where(m => !m.IsLearner) ?? []];
+
     private bool HearsOtherLeader => Topology.Members.Count == 1 && !HasQuorum
         && (Health.Any(row => row.LeaderId is not null && row.LeaderId != row.MemberId)
             || OwnHosts.Any(host => EtcdLog.ReportsOtherLeader(host.Log)));
@@ -360,8 +366,7 @@ internal sealed partial record ClusterFacts
     // The topology may have been imported while the member ran without its data.
     private string? StoredOthers()
     {
-        EtcdSnapshotMember[] voters =
-            [.. Members.MaxBy(host => host.Position?.Index)?.StoredMembers?.Current.Where(m => !m.IsLearner) ?? []];
+        EtcdSnapshotMember[] voters = StoredVoters;
         EtcdSnapshotMember[] others = [.. voters.Where(voter => !IsInTopology(voter))];
         return HasQuorum || voters.Length < 2 || QuorumRule.IsMajority(voters.Length - others.Length, voters.Length)
             ? null

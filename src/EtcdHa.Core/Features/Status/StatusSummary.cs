@@ -17,12 +17,16 @@ internal static class StatusSummary
     /// <summary>Returns a message as one line, for a monitoring system.</summary>
     public static string Line(Message message) => string.Join(' ', message.ToString().Split('\n').Select(line => line.Trim()));
 
-    public static string Voters(EtcdQuorum quorum)
-        => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} {(quorum.HasQuorum is null ? "known to be healthy" : "healthy")}, "
-            + $"{quorum.Quorum} needed for quorum";
+    public static string Voters(EtcdQuorum quorum, ClusterFacts? facts)
+    {
+        int voters = facts?.VoterCount ?? quorum.Voters;
+        bool hasUnknown = quorum.HasQuorum is null || voters > quorum.Voters;
+        return $"{quorum.Serving} of {Plural.Of(voters, "voter")} {(hasUnknown ? "known to be healthy" : "healthy")}, "
+            + $"{(voters / 2) + 1} needed for quorum";
+    }
 
-    public static string Quorum(EtcdQuorum quorum)
-        => $"{Voters(quorum)}."
+    public static string Quorum(EtcdQuorum quorum, ClusterFacts? facts = null)
+        => $"{Voters(quorum, facts)}."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
 
     /// <summary>Returns a member's state in a few words. Only a host that answers neither etcd's clients nor SSH is unreachable.</summary>

@@ -51,7 +51,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             Id: EtcdFindingId.ApiServerNotReady or EtcdFindingId.ApiServerEndpointsWrong or EtcdFindingId.ApiServerCacheStale,
         });
         string outage = isKubernetesDown ? "Kubernetes does not work. " : "";
-        return ((Message)$"{cluster.Cluster}: {state}. {outage}{StatusSummary.Quorum(cluster.Quorum)}").In(color);
+        return ((Message)$"{cluster.Cluster}: {state}. {outage}{StatusSummary.Quorum(cluster.Quorum, _facts)}").In(color);
     }
 
     private IEnumerable<Message> Members()

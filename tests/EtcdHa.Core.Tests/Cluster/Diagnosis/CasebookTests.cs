@@ -51,6 +51,10 @@ public sealed class CasebookTests
     }
 
     [Fact]
+    public void The_headline_counts_a_voter_that_only_the_stored_member_list_has() => Wording.Mentions(
+        Lines(ClusterStatus.Of(Casebook.Cases["quorum: a failed join has left a second voter"]())).First(), "0 of 2 voters", "2 needed");
+
+    [Fact]
     public void Every_finding_has_a_case() => Assert.Empty(Enum.GetValues<EtcdFindingId>()
         .Except(Casebook.Cases.Values.SelectMany(facts => ClusterStatus.Of(facts()).Findings).Select(finding => finding.Id)));
 

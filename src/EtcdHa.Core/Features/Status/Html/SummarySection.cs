@@ -32,7 +32,7 @@ internal static class SummarySection
     private static Markup Health(EtcdClusterStatus status, ClusterFacts facts)
     {
         bool isChecked = facts.Topology.Members.Any(member => MembersSection.HealthOf(facts, member) is not null);
-        string more = isChecked ? StatusSummary.Voters(status.Quorum) : "Not checked; see the reason below";
+        string more = isChecked ? StatusSummary.Voters(status.Quorum, facts) : "Not checked; see the reason below";
         Tone tone = status.State switch
         {
             EtcdClusterState.Ok => Tone.Good,
