@@ -141,6 +141,34 @@ public sealed class OtherToolFindingTests
         Assert.Equal(joins, steps.Any(step => step.Description.Contains("member add infra2", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData(EtcdManager.Systemd, "which is renamed")]
+    [InlineData(EtcdManager.EtcdHa, "which is saved as a snapshot")]
+    public void A_rollback_promises_a_snapshot_of_the_present_data_only_if_it_takes_one(EtcdManager manager, string promise)
+    {
+        ModelHost empty = Up with { Trouble = Trouble.StartedEmpty };
+        ClusterFacts facts = ModelFacts.Of(new([empty, empty, empty]));
+
+        IReadOnlyList<EtcdAction> steps = Steps(facts with { Topology = facts.Topology with { ManagedBy = manager } });
+
+        Wording.Mentions(steps.First(step => step.Kind == EtcdActionKind.Restore).DataLoss, promise);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_guessed_list_of_services_needs_a_new_import_if_a_refresh_would_find_no_data(bool isDataFound)
+    {
+        ClusterFacts facts = ModelFacts.Of(
+            new([Up, Up, Up]), host => isDataFound ? host : host with { Etcd = host.Etcd with { DataIds = null } });
+
+        IReadOnlyList<EtcdAction> steps =
+            Steps(facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd, IsMemberListGuessed = true } });
+
+        Assert.Equal(isDataFound, steps.Any(step => step.Parameters.ContainsKey("ConfirmMemberList")));
+        Assert.Equal(!isDataFound, steps.Any(step => step.Description.Contains("again into a new folder", StringComparison.Ordinal)));
+    }
+
     private static ClusterFacts Stacked(ModelHost[] hosts, Func<InspectedHost, InspectedHost>? change = null)
         => ModelFacts.Of(new ModelCluster(hosts).Stacked(), change);
 
