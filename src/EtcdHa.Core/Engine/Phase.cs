@@ -45,8 +45,16 @@ internal sealed record Phase(string Id, string Description)
     /// </summary>
     public bool IsAlwaysVerified { get; init; }
 
+    /// <summary>Checks after its run whether none of the pending changes was necessary. The console then leaves the phase out.</summary>
+    public Func<bool> WasIdle { get; init; } = () => false;
+
     /// <summary>If false, the phase is left out of the plan, and its preconditions are not checked.</summary>
     public bool IsNeeded => Pending.Count > 0 || Verify is not null;
+
+    /// <summary>Returns phases that list every change that they might make, because only their run shows what is necessary.</summary>
+    /// <param name="list">Is called again after each phase. A phase was idle if it is then no longer needed.</param>
+    public static Phase[] Provisional(Func<Phase[]> list)
+        => [.. list().Select(phase => phase with { WasIdle = () => list().Any(now => now.Id == phase.Id && !now.IsNeeded) })];
 
     /// <summary>If the condition is false, returns an empty phase, which is left out of the plan.</summary>
     public Phase When(bool condition) => condition ? this : new(Id, Description);

@@ -41,7 +41,7 @@ internal static class ProcedureText
             + (isPastReturn ? " The operation has passed its point of no return and cannot be rolled back." : "");
 
         string Ids(EtcdPhaseOutcome outcome)
-            => string.Join(", ", phases.Where(phase => phase.Outcome == outcome).Select(phase => phase.Id).DefaultIfEmpty("none"));
+            => string.Join(", ", phases.Where(p => p.Outcome == outcome && !p.WasIdle).Select(p => p.Id).DefaultIfEmpty("none"));
     }
 
     private static string State(EtcdQuorum? cluster) => cluster?.HasQuorum switch

@@ -265,9 +265,13 @@ internal sealed class Runner
         {
             Outcome = isDone ? EtcdPhaseOutcome.Completed : EtcdPhaseOutcome.Failed,
             Duration = _context.Clock.GetElapsedTime(start),
+            WasIdle = isDone && phase.WasIdle(),
         };
         await TryAsync(_ => Task.Run(() => journal?.PhaseEnded(index + 1, isDone), CancellationToken.None), CancellationToken.None);
-        _context.Events.PhaseEnded(new(_phases[index], index + 1, _phases.Length));
+        if (!_phases[index].WasIdle)
+        {
+            _context.Events.PhaseEnded(new(_phases[index], index + 1, _phases.Length));
+        }
 
         async Task ApplyAsync(CancellationToken token)
         {

@@ -21,6 +21,9 @@ public sealed record EtcdPhase : ICompactJson
     /// <summary>Zero if the phase did not start.</summary>
     public TimeSpan Duration { get; init; }
 
+    /// <summary>Whether the phase completed without having anything to do.</summary>
+    internal bool WasIdle { get; init; }
+
     /// <summary>Returns the ID and the outcome, such as <c>swap-data: Completed</c>.</summary>
     public override string ToString() => $"{Id}: {Outcome}";
 }

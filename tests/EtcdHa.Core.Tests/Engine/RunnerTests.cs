@@ -250,6 +250,17 @@ public sealed class RunnerTests : IDisposable
         Assert.Equal(expected, message.Split(ProcedureText.NothingChanged).Length - 1);
     }
 
+    [Fact]
+    public async Task An_error_names_an_idle_phase_only_if_it_has_failed()
+    {
+        Phase idle = Changing("b") with { WasIdle = () => true };
+
+        EtcdOperation run = await RunAsync(_ => [Changing("a"), idle, idle with { Id = "c", Apply = Fail(EtcdError.QuorumRecoverable) }]);
+
+        Wording.Mentions(ProcedureText.Failure(run), "Completed phases: a. Failed phase: c.");
+        Assert.Equal(["a", "b", "c"], run.Phases.Select(phase => phase.Id));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static PhaseAction Fail(EtcdError error) => _ => throw new EtcdClusterException(error, "infra0");

@@ -141,7 +141,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <summary>Returns the phases that install the member on its host, and wait until it is healthy.</summary>
     /// <param name="catchUp">How long a joining member may take to receive the cluster's data.</param>
     public Phase[] Install(TimeSpan? catchUp)
-        => new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp } }.Phases;
+    {
+        var installer = new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp } };
+        return Phase.Provisional(() => installer.Phases);
+    }
 
     /// <summary>Waits up to <paramref name="catchUp"/> until the learner has caught up, and promotes it.</summary>
     /// <exception cref="EtcdTimeoutException"><c>LearnerCatchUpTimeout</c>: the member is still a learner, which does not affect the

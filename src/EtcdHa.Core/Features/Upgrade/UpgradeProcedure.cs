@@ -186,7 +186,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         };
         return
         [
-            .. installer.Phases.Select(phase => phase with { OnFailure = token => PauseAsync(installer, token) }),
+            .. Phase.Provisional(() => installer.Phases).Select(phase => phase with { OnFailure = token => PauseAsync(installer, token) }),
             new("update-topology", $"Record etcd {ClusterUpgrade.VersionOf(hop)} in the topology, and wait until the cluster reports it")
             {
                 Pending = Change.OnWorkstation("update the topology"),

@@ -14,6 +14,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 public sealed class InstallerTests
 {
     private readonly List<string> _warnings = [];
+    private readonly List<string> _printed = [];
 
     [Fact]
     public async Task The_first_build_records_the_cluster_ID_and_keeps_the_state_new_until_bootstrap_is_disabled()
@@ -119,6 +120,16 @@ public sealed class InstallerTests
     }
 
     [Fact]
+    public async Task An_enclosing_procedure_prints_only_the_phases_that_had_something_to_do()
+    {
+        await using TestCluster cluster = await CreateAsync(1);
+
+        EtcdOperation run = await InstallAsync(cluster, new FakeHealth());
+
+        Assert.Equal(["update-members"], run.Phases.Select(phase => phase.Id).Except(_printed));
+    }
+
+    [Fact]
     public async Task An_enclosing_procedure_stops_after_the_health_check_if_a_host_has_failed()
     {
         await using TestCluster cluster = await CreateAsync(3);
@@ -143,7 +154,7 @@ public sealed class InstallerTests
         ClusterContext context = cluster.Context(hosts, health) with
         {
             Settings = new() { HealthTimeout = TimeSpan.FromMilliseconds(1) },
-            Events = new() { Warning = _warnings.Add },
+            Events = new() { Warning = _warnings.Add, PhaseEnded = ended => _printed.Add(ended.Phase.Id) },
         };
         return await context.RunAsync(run => new EnclosingProcedure(run, cluster.Request(), before ?? (_ => Task.CompletedTask)));
     }
@@ -151,10 +162,12 @@ public sealed class InstallerTests
     // Has the installation's phases between two of its own, as a restore does.
     private sealed class EnclosingProcedure(ClusterContext context, PlanRequest request, PhaseAction before) : Procedure(context)
     {
+        private Installer Installer => field ??= new(Context, () => request) { TopologyRecorded = topology => Topology = topology };
+
         public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken) => Task.FromResult(new ProcedurePlan("Install",
         [
             new("before", "Prepare") { Pending = Change.OnCluster("prepare"), Apply = before },
-            .. new Installer(Context, () => request) { TopologyRecorded = topology => Topology = topology }.Phases,
+            .. Phase.Provisional(() => Installer.Phases),
             new("after", "Finish") { Verify = _ => Task.CompletedTask },
         ]));
     }
