@@ -220,7 +220,7 @@ internal sealed class ClusterFactsReader(
     {
         EtcdMember[] running =
         [
-            .. facts.OwnHosts.Where(h => h.Etcd.Own.Count > 0 || (h.Member.DnsName is not null && facts.IsBootstrapped))
+            .. facts.OwnHosts.Where(h => h.Etcd.IsRunning || (h.Member.DnsName is not null && facts.IsBootstrapped))
                 .Select(h => h.Member),
         ];
         IReadOnlyList<EtcdEndpointHealth> rows =

@@ -49,13 +49,15 @@ internal sealed record HostEtcd(
     /// <summary>A disabled kubelet does not start at boot.</summary>
     public bool IsKubeletDisabled { get; init; }
 
-    public bool MayRun => Own.Count > 0 || Manifest is not null;
+    public bool IsRunning => Own.Count > 0;
+
+    public bool MayRun => IsRunning || Manifest is not null;
 
     /// <summary>Whether the manifest is in place but etcd is not running, which usually means that etcd crashed.</summary>
-    public bool HasExited => Own.Count == 0 && Manifest is not null;
+    public bool HasExited => !IsRunning && Manifest is not null;
 
     /// <summary>Whether an etcd outside any container, such as the distribution's service, has the ports of the static pod.</summary>
-    public bool IsDisplaced => Manifest is not null && Own.Count > 0 && Own.All(p => p is { Container.Length: 0, HoldsOtherData: true });
+    public bool IsDisplaced => Manifest is not null && IsRunning && Own.All(p => p is { Container.Length: 0, HoldsOtherData: true });
 
     public bool IsEmpty => !MayRun && Data.Owner == EtcdDataOwner.None;
 

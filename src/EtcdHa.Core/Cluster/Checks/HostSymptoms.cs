@@ -47,7 +47,7 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
     /// <summary>The kubelet's line with the last of the <see cref="PodErrors"/>, with its time.</summary>
     public string? LastPodLine => KubeletLog.LastOrDefault(line => EtcdPodName().IsMatch(line) && KubeletJournal.PodErrors([line]).Any());
 
-    public bool IsRunning => Etcd.Own.Count > 0;
+    public bool IsRunning => Etcd.IsRunning;
 
     public bool HasFatalError => Log.Any(line => line.Level == EtcdLogLevel.Fatal);
 

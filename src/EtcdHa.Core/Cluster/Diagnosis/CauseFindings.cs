@@ -153,7 +153,7 @@ internal static class CauseFindings
             : facts.Commands.Repair(member, (object?)cause.NewAddress ?? Proposals.NewHost);
 
         // The host has been changed already, and only the topology or etcd's member list has the old address.
-        if (host.Etcd.Own.Count > 0 && MemberUrl.Parse(host.Etcd.Settings?["listen-peer-urls"] ?? "")?.Host == cause.NewAddress)
+        if (host.Etcd.IsRunning && MemberUrl.Parse(host.Etcd.Settings?["listen-peer-urls"] ?? "")?.Host == cause.NewAddress)
         {
             return [facts.Commands.Refresh(), change.If(ProblemPersists, "the refresh keeps the old address")];
         }

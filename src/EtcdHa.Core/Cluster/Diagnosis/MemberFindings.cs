@@ -204,7 +204,7 @@ internal static class MemberFindings
             return [start];
         }
 
-        bool hangs = host.Etcd.Own.Count > 0 && facts.View.Find(member) is { Health.HasHandshakeTimedOut: true };
+        bool hangs = host.Etcd.IsRunning && facts.View.Find(member) is { Health.HasHandshakeTimedOut: true };
         return
         [
             start,
@@ -224,7 +224,7 @@ internal static class MemberFindings
 
     private static Proposal FirstStep(ClusterFacts facts, InspectedHost host)
     {
-        if (host.Etcd.Own.Count > 0)
+        if (host.Etcd.IsRunning)
         {
             return Investigate(facts, host.Member);
         }

@@ -69,7 +69,7 @@ internal static class MemberStatuses
         {
             if (state == EtcdMemberState.DataLost)
             {
-                state = host.Own.Count > 0 ? EtcdMemberState.Unknown : EtcdMemberState.Down;
+                state = host.IsRunning ? EtcdMemberState.Unknown : EtcdMemberState.Down;
             }
 
             data = EtcdDataOwner.Unknown;
@@ -105,7 +105,7 @@ internal static class MemberStatuses
             Container = host switch
             {
                 null => EtcdContainerState.Unknown,
-                { Own.Count: > 0 } => EtcdContainerState.Running,
+                { IsRunning: true } => EtcdContainerState.Running,
                 { Manifest: not null } => EtcdContainerState.Starting,
                 _ => EtcdContainerState.Absent,
             },
@@ -220,13 +220,13 @@ internal static class MemberStatuses
             return EtcdMemberState.Stopped;
         }
 
-        bool runsWithoutResponding = entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0;
+        bool runsWithoutResponding = entry.ServingState == EtcdServingState.Unknown && host.IsRunning;
         return runsWithoutResponding ? EtcdMemberState.Unknown : EtcdMemberState.Down;
     }
 
     private static string ReasonOf(EtcdMemberState state, EtcdQuorumMember? entry, HostEtcd? host, string log)
     {
-        if (state == EtcdMemberState.Down && host is { IsKubeletRunning: false, Own.Count: 0 })
+        if (state == EtcdMemberState.Down && host is { IsKubeletRunning: false, IsRunning: false })
         {
             return "neither etcd nor the kubelet is running";
         }

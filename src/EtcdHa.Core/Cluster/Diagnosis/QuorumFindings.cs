@@ -167,7 +167,7 @@ internal static class QuorumFindings
         }
 
         bool hasOtherData = facts.Hosts.Any(h => facts.RoleOf(h) is HostRole.Leftover or HostRole.Foreign);
-        bool runsOtherEtcd = facts.Hosts.Where(h => h.Etcd.Own.Count > 0)
+        bool runsOtherEtcd = facts.Hosts.Where(h => h.Etcd.IsRunning)
             .Any(h => facts.Topology.ManagedBy != EtcdManager.EtcdHa || facts.RoleOf(h) == HostRole.Unknown);
         bool reportsUnknownId = facts.Health.Any(h => h.ClusterId is not null && facts.ClusterId is null);
         return hasOtherData || runsOtherEtcd || reportsUnknownId;
@@ -273,7 +273,7 @@ internal static class QuorumFindings
     private static IEnumerable<Proposal> Start(ClusterFacts facts, InspectedHost[] intact)
     {
         EtcdMember[] Down(Func<InspectedHost, bool> filter)
-            => [.. intact.Where(h => h.Etcd.Own.Count == 0 && filter(h)).Except(MustWait(facts, intact)).Select(h => h.Member)];
+            => [.. intact.Where(h => !h.Etcd.IsRunning && filter(h)).Except(MustWait(facts, intact)).Select(h => h.Member)];
 
         bool NeedsManifest(InspectedHost host) => !host.IsInstalled || MemberFindings.CanResetManifest(facts, host);
         bool IsCrashLooping(InspectedHost host) => CauseFindings.IsCrashLooping(facts, host);

@@ -54,7 +54,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         { Operation: ClusterOperation.Operate } => Message.Join(request.Targets.Select(member => Step(
             $"On {member}, when the other members are healthy:", Systemctl("stop", member),
             $"etcdutl defrag --data-dir {DirectoryOf(member)}", ChangeOwner(member), Systemctl("start", member)))),
-        _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.Own.Count == 0) => OnEach(request.Targets, "start"),
+        _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.IsRunning == false) => OnEach(request.Targets, "start"),
         _ => ChangeSettings(
             request.Targets, "etcd's flags are in its unit, or in the environment or configuration file that the unit names."),
     };

@@ -273,7 +273,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
             return (EtcdServingState.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error);
         }
 
-        if (host is { Own.Count: 0 })
+        if (host is { IsRunning: false })
         {
             string cmdlet = topology.ManagedBy == EtcdManager.EtcdHa ? "Stop-EtcdMember" : "Stop-EtcdMember or Move-EtcdCluster";
             return (EtcdServingState.NotServing, host.Stopped is null ? "etcd is not running on the host" : $"stopped by {cmdlet}");

@@ -73,7 +73,7 @@ internal sealed class KubeletDelay(EtcdTopology topology, ClusterHosts hosts, Op
         HostEtcd? host = MayBeDelayed(topology, backOff)
             ? await session.QueryAsync(HostEtcd.Query(topology, member), cancellationToken)
             : null;
-        if (host is not { Own.Count: 0, Manifest: not null, IsKubeletRunning: true }
+        if (host is not { IsRunning: false, Manifest: not null, IsKubeletRunning: true }
             || NextStartRule.Refusal(session.HostName, topology, member, host) is not null)
         {
             return false;

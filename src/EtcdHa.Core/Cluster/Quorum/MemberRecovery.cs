@@ -31,7 +31,7 @@ internal sealed class MemberRecovery(
         // Only the time after the restart may count toward HealthyPeriod.
         observer.Reset();
         guard.KubeletDelay.Reset(permit.Member);
-        if (permit.Before.Own.Count == 0)
+        if (!permit.Before.IsRunning)
         {
             // etcd may be in CrashLoopBackOff. Do not leave this to AwaitRestartAsync, which may not be called without a quorum.
             await guard.KubeletDelay.ClearAsync(permit.Member, cancellationToken);
@@ -39,7 +39,7 @@ internal sealed class MemberRecovery(
 
         try
         {
-            if (permit.RestartsEtcd && (permit.CanBecomeHealthy || permit.Before.Own.Count > 0))
+            if (permit.RestartsEtcd && (permit.CanBecomeHealthy || permit.Before.IsRunning))
             {
                 await AwaitRestartAsync(permit.Member, permit.Before, permit.AllowedAt, cancellationToken);
             }
@@ -130,7 +130,7 @@ internal sealed class MemberRecovery(
             {
                 string? cause = await _reasons.OfAsync(topology, member, clock.GetElapsedTime(changedAt), cancellationToken);
                 string whyNotStarted = cause ?? "the kubelet did not start etcd";
-                string why = now.Own.Count > 0 ? "the kubelet did not restart etcd" : whyNotStarted;
+                string why = now.IsRunning ? "the kubelet did not restart etcd" : whyNotStarted;
                 throw RestartTimedOut(member, settings.RestartTimeout, why);
             }
 

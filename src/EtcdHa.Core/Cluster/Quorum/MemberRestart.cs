@@ -31,7 +31,7 @@ internal static class MemberRestart
                 : new EtcdHostException(EtcdError.MemberStopped, session.HostName, member) { Subject = member };
         }
 
-        EtcdTools? tools = defragment && before.Own.Count > 0
+        EtcdTools? tools = defragment && before.IsRunning
             ? await OfflineDefragmentation.FindToolsAsync(session, topology, member, before.Manifest, cancellationToken)
             : null;
         FileStep manifest = MemberSteps.Manifest(before.Manifest);

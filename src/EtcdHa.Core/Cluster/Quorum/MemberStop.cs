@@ -26,7 +26,7 @@ internal static class MemberStop
             throw MemberRestart.NotInstalled(session, member);
         }
 
-        if (now is { Manifest: null, Own.Count: 0 })
+        if (now is { Manifest: null, IsRunning: false })
         {
             return;
         }

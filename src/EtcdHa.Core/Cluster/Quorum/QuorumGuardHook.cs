@@ -24,7 +24,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
         // If the host has a manifest, starting the kubelet also starts etcd.
-        if (_seen is { Manifest: not null } and ({ Own.Count: 0 } or { IsKubeletRunning: false })
+        if (_seen is { Manifest: not null } and ({ IsRunning: false } or { IsKubeletRunning: false })
             && changes.Any(c => c.Step.Effect == StepEffect.RestartsKubelet))
         {
             Require(NextStartRule.Refusal);
@@ -34,7 +34,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         if (!isUnused && changes.Where(c => c.MayDisrupt).MaxBy(c => c.Step.Effect) is { } change)
         {
             HostEtcd host = await session.QueryAsync(_etcd, cancellationToken);
-            if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.Own.Count > 0)
+            if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.IsRunning)
             {
                 if (quorumGuard is null)
                 {

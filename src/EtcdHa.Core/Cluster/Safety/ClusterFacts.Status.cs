@@ -172,7 +172,7 @@ internal sealed partial record ClusterFacts
         .Where(h => h.ClusterId == Quorum.ClusterId || h.ClusterId is null || Quorum.ClusterId is null);
 
     /// <summary>Whether every running member waits for its first quorum. False if no member is running.</summary>
-    public bool AreAllAwaitingFirstQuorum => OwnHosts.Where(h => h.Etcd.Own.Count > 0).ToArray() is { Length: > 0 } running
+    public bool AreAllAwaitingFirstQuorum => OwnHosts.Where(h => h.Etcd.IsRunning).ToArray() is { Length: > 0 } running
         && running.All(host => host.IsAwaitingFirstQuorum);
 
     /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
@@ -261,7 +261,7 @@ internal sealed partial record ClusterFacts
     {
         // The inspection can miss a service that runs under another user and has another data directory.
         bool isInspectionComplete = Topology.ManagedBy != EtcdManager.Systemd || member.DnsName is not null;
-        return isInspectionComplete && IsHealthy(member) && HostOf(member) is { Etcd.Own.Count: 0 } host
+        return isInspectionComplete && IsHealthy(member) && HostOf(member) is { Etcd.IsRunning: false } host
             && (host.MemberId is null ? !host.IsInstalled : host.MemberId != View.Find(member)!.Id);
     }
 
@@ -282,7 +282,7 @@ internal sealed partial record ClusterFacts
         return copy.Revision > loss.Revision || hasLostKey;
     }
 
-    public bool Runs(EtcdMember member) => HostOf(member)?.Etcd.Own.Count > 0;
+    public bool Runs(EtcdMember member) => HostOf(member)?.Etcd.IsRunning == true;
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);
@@ -318,7 +318,7 @@ internal sealed partial record ClusterFacts
 
     /// <summary>Checks whether a member's etcd runs, but can be reached neither directly nor through SSH.</summary>
     public bool IsRouteBlocked(EtcdMember member)
-        => HostOf(member) is { Etcd.Own.Count: > 0 } && View.Find(member) is { Health.IsRouteBlocked: true };
+        => HostOf(member) is { Etcd.IsRunning: true } && View.Find(member) is { Health.IsRouteBlocked: true };
 
     /// <summary>Checks whether etcd panics on the member's data.</summary>
     public bool IsDamaged(EtcdMember member) => HostOf(member)?.IsDamaged == true;

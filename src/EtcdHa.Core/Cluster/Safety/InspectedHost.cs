@@ -85,7 +85,7 @@ internal sealed partial record InspectedHost(
     /// <summary>
     /// etcd commits its database every 100 ms, and when it is stopped. After a crash, only its next start applies the rest.
     /// </summary>
-    public bool MayHaveUnsavedWrites => Etcd.Own.Count == 0;
+    public bool MayHaveUnsavedWrites => !Etcd.IsRunning;
 
     /// <summary>Whether a restore has stopped the Kubernetes components of a stacked member's node.</summary>
     public bool IsControlPlaneStopped { get; init; }
@@ -179,7 +179,7 @@ internal sealed partial record InspectedHost(
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>The etcd version in the manifest; null unless the member is running or was stopped with Stop-EtcdMember.</summary>
-    public Version? Version => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
+    public Version? Version => (Etcd.IsRunning ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
 
     /// <summary>Checks whether a restore has put the host's data in place.</summary>
     /// <param name="restore">The restore's record on any host; null if there is none.</param>

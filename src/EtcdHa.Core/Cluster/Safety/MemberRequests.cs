@@ -79,7 +79,7 @@ internal sealed record UninstallRequest(IReadOnlyList<EtcdMember> Targets, bool 
     {
         // A host that fails its own check is left out, and keeps running.
         EtcdMember[] running =
-            [.. Targets.Where(m => facts.HostOf(m)?.Etcd.Own.Count > 0 && facts.HostRefusal([m], NextStartRule.ForRemoval) is null)];
+            [.. Targets.Where(m => facts.HostOf(m)?.Etcd.IsRunning == true && facts.HostRefusal([m], NextStartRule.ForRemoval) is null)];
         if (running.Length == 0 || MayLoseQuorum || !MustKeepQuorum(facts.View))
         {
             return null;

@@ -42,7 +42,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
     private async Task<InspectedHost> VerifyAsync(InspectedHost host, CancellationToken cancellationToken)
     {
         bool isNeeded = !facts.HasQuorum || facts.NeedsRollback;
-        bool isDown = host.IsDamaged || (host.Etcd.Own.Count == 0 && facts.Causes.Stopping(host.Member) is null);
+        bool isDown = host.IsDamaged || (!host.Etcd.IsRunning && facts.Causes.Stopping(host.Member) is null);
         bool hasOwn = host is { Data.DatabaseSize: not null, Etcd.ReadFailure: null } && !facts.IsForeign(host.Member);
         string own = HostDatabase.PathOf(facts.Topology);
         IEnumerable<string> others = host.OtherDatabases

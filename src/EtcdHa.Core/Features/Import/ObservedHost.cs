@@ -285,7 +285,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     private static ObservedHost Of(InspectedHost host, EtcdCommandLine settings)
         => new(host.Member, host.HostName, host.Etcd.Manifest ?? host.Etcd.Stopped ?? "", settings)
         {
-            IsEtcdRunning = host.Etcd.Own.Count > 0,
+            IsEtcdRunning = host.Etcd.IsRunning,
             ForcesNewCluster = host.Etcd.ForcesNewCluster || settings.ForcesNewCluster,
             HasApiServer = host.HasApiServer,
             IsDataUnreadable = host.Etcd.ReadFailure is not null,

@@ -89,7 +89,7 @@ internal sealed class ClusterComparer(ClusterContext context)
     private static bool DependsOnVersion(EtcdDifference row, MemberFacts facts) => row.Kind switch
     {
         EtcdDifferenceKind.Image or EtcdDifferenceKind.Manifest or EtcdDifferenceKind.ManifestFlag => true,
-        EtcdDifferenceKind.Process => facts.Etcd.Own.Count > 0,
+        EtcdDifferenceKind.Process => facts.Etcd.IsRunning,
         _ => row.Kind == EtcdDifferenceKind.File && row.Target == facts.State.Resolve(MemberSteps.KubeadmConfigPath),
     };
 }

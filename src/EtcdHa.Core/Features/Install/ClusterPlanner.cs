@@ -141,7 +141,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         {
             Member = facts.Member,
             HostName = facts.Target.HostName,
-            IsEtcdRunning = facts.Etcd.Own.Count > 0,
+            IsEtcdRunning = facts.Etcd.IsRunning,
         });
 
         // Several components need the same folders, such as /etc/kubernetes, and the plan must create each only once.

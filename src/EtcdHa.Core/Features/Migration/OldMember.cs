@@ -22,7 +22,7 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
     public bool CanStop => Unit is not null || Etcd.Manifest is not null || Etcd.Stopped is not null;
 
     /// <summary>Whether the member has been stopped, as it is just before its removal.</summary>
-    public bool IsStopped => Unit is null ? Etcd is { Manifest: null, Stopped: not null } : Etcd.Own.Count == 0;
+    public bool IsStopped => Unit is null ? Etcd is { Manifest: null, Stopped: not null } : !Etcd.IsRunning;
 
     /// <summary>What <see cref="ClearAsync"/> does, for the plan.</summary>
     public string ClearAction => Unit is null ? $"move aside the etcd manifest and the data in {Topology.DataDirectory}"

@@ -411,7 +411,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             .ToDictionary(host => host.Member.Name);
         await Checks.RequireQuorumLostAsync(now with { Hosts = judged }, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).Etcd
-            is { Own.Count: > 0 } or { IsKubeletRunning: true, Manifest: not null })];
+            is { IsRunning: true } or { IsKubeletRunning: true, Manifest: not null })];
         if (running.Length > 0)
         {
             // The guard cannot confirm the state of lost members if they are the majority. The operator has confirmed it instead.

@@ -16,7 +16,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         {
             return await context.ObserveAsync([], cancellationToken);
         }
-        catch (EtcdCertificateException) when (state.Hosts.Values.All(host => host.Etcd.Own.Count == 0))
+        catch (EtcdCertificateException) when (state.Hosts.Values.All(host => !host.Etcd.IsRunning))
         {
             return null;
         }
@@ -26,7 +26,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     public async Task<EtcdQuorum?> FindRunningAsync(RestoreState state, CancellationToken cancellationToken)
     {
         // One slow answer must not make a running cluster look dead, because the rollback would then plan no snapshot of its data.
-        int running = state.Hosts.Values.Count(host => host.Etcd.Own.Count > 0);
+        int running = state.Hosts.Values.Count(host => host.Etcd.IsRunning);
         int attempts = QuorumRule.IsMajority(running + state.Missing.Length, context.Topology.Members.Count) ? QuorumAttempts : 1;
         for (int attempt = 0; attempt < attempts; attempt++)
         {

@@ -35,15 +35,15 @@ internal static class StatusSummary
         InspectedHost? host = member is null ? null : facts?.HostOf(member);
         return (entry, host?.Etcd) switch
         {
-            (_, { MissingMount: not null } etcd) => etcd.Own.Count > 0 ? "running without its disk" : "down, disk not mounted",
-            (_, { ReadFailure: not null } etcd) => etcd.Own.Count > 0 ? "running, data unreadable" : "down, data unreadable",
+            (_, { MissingMount: not null } etcd) => etcd.IsRunning ? "running without its disk" : "down, disk not mounted",
+            (_, { ReadFailure: not null } etcd) => etcd.IsRunning ? "running, data unreadable" : "down, data unreadable",
             (_, not null) when facts!.IsForeign(member!) => "host of another cluster",
             (null, _) => "not a member",
             ({ ServingState: EtcdServingState.Serving }, _) => "healthy",
             ({ HasStarted: false }, _) => "never started",
             (_, { Stopped: not null, MayRun: false }) => "stopped",
-            (_, { Own.Count: 0, DataIds: null }) when member!.UnknownSettings is null => "down, no data found",
-            (_, { Own.Count: 0 }) => "down",
+            (_, { IsRunning: false, DataIds: null }) when member!.UnknownSettings is null => "down, no data found",
+            (_, { IsRunning: false }) => "down",
             (_, not null) when facts!.RoleOf(host!) == HostRole.Leftover => "running with another cluster ID",
             ({ IsLearner: true, Health.MemberId: not null }, _) => "not promoted",
             ({ Health: { MemberId: not null, LeaderId: null } }, _) => "running, no leader",

@@ -22,7 +22,7 @@ internal static class MemberRemover
         => session.QueryAsync(InspectedHost.Query(topology, member, FactParts.Hosts | FactParts.Files), cancellationToken);
 
     /// <summary>Checks whether a host has anything of its member to uninstall.</summary>
-    public static bool IsPresent(EtcdTopology topology, InspectedHost host) => host.Etcd.Own.Count > 0 || host.Files.Count > 0
+    public static bool IsPresent(EtcdTopology topology, InspectedHost host) => host.Etcd.IsRunning || host.Files.Count > 0
         || host.KubeletUnit!.Arguments.Contains(RemovalPaths.Of(topology, host.Member).KubeletArgument);
 
     public static bool HasBackupTimer(InspectedHost host) => host.Files.Intersect(BackupUnits.Paths).Any();
@@ -53,7 +53,7 @@ internal static class MemberRemover
             Topology = topology,
             Member = host.Member,
             HostName = session.HostName,
-            WasRunning = host.Etcd.Own.Count > 0,
+            WasRunning = host.Etcd.IsRunning,
             Steps = steps,
             Status = ChangeSummary.Of(steps),
             Duration = session.Elapsed,
@@ -71,7 +71,7 @@ internal static class MemberRemover
         CancellationToken cancellationToken, bool isHealthy = false)
     {
         RemovalPaths paths = RemovalPaths.Of(topology, host.Member);
-        bool isRunning = host.Etcd.Own.Count > 0;
+        bool isRunning = host.Etcd.IsRunning;
         if (!isRunning && !host.Files.Contains(paths.Manifest))
         {
             return [];

@@ -19,7 +19,7 @@ internal sealed record UninstallState(IReadOnlyList<InspectedHost> Hosts, IReadO
     /// <summary>True if running members will be stopped while the rest of the cluster stays in service.</summary>
     public bool MustKeepQuorum { get; init; }
 
-    public EtcdMember[] Running => [.. Hosts.Where(host => host.Etcd.Own.Count > 0).Select(host => host.Member)];
+    public EtcdMember[] Running => [.. Hosts.Where(host => host.Etcd.IsRunning).Select(host => host.Member)];
 
     /// <summary>Empty if none of the members is running.</summary>
     public string EffectText => Effect is null ? "" : UninstallRequest.Describe(Effect);

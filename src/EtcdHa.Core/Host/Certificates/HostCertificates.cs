@@ -49,7 +49,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         {
             Rows = [.. seen.Rows.Select(row => row.Name == KubeadmCertificates.PeerName ? WithSources(row, answer.Of(routes)) : row)],
             Sources = answer.Of(routes),
-            IsEtcdRunning = answer.Of(etcd).Own.Count > 0,
+            IsEtcdRunning = answer.Of(etcd).IsRunning,
         };
     }
 
