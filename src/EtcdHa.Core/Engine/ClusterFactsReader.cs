@@ -105,7 +105,7 @@ internal sealed class ClusterFactsReader(
 
     private async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
     {
-        var found = new InspectedHost?[members.Count];
+        var found = new HostFacts?[members.Count];
         var errors = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         ConcurrentBag<EtcdMember> timedOut = [];
         await Parallel.ForAsync(0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = ThrottleLimit }, async (i, _) =>
@@ -138,7 +138,7 @@ internal sealed class ClusterFactsReader(
                 }
             }
         });
-        return WithStagingFolder(found.OfType<InspectedHost>()) with
+        return WithStagingFolder(found.OfType<HostFacts>()) with
         {
             Parts = parts,
             HostErrors = errors,
@@ -235,7 +235,7 @@ internal sealed class ClusterFactsReader(
     private async Task<ClusterFacts> WithDetailsAsync(ClusterFacts facts, FactParts parts, CancellationToken cancellationToken)
     {
         Task<IReadOnlyList<EtcdDataComparison>> comparison = CompareAsync(facts, parts, cancellationToken);
-        Task<InspectedHost[]> explained = Task.WhenAll(facts.Hosts.Select(
+        Task<HostFacts[]> explained = Task.WhenAll(facts.Hosts.Select(
             host => parts.HasFlag(FactParts.Faults) && !facts.IsForeign(host.Member) && !facts.IsUpToDate(host.Member)
                 ? _hostReader.ExplainAsync(host, cancellationToken)
                 : Task.FromResult(host)));
@@ -313,7 +313,7 @@ internal sealed class ClusterFactsReader(
         return facts;
     }
 
-    private ClusterFacts WithStagingFolder(IEnumerable<InspectedHost> inspected)
+    private ClusterFacts WithStagingFolder(IEnumerable<HostFacts> inspected)
     {
         // The staged topology supplies a missing cluster ID or token. For example, a restore has no token yet, because it generates one
         // later.

@@ -95,7 +95,7 @@ internal sealed class ClusterGuard(
         try
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
-            InspectedHost host = await session.QueryAsync(InspectedHost.Query(topology, member), cancellationToken);
+            HostFacts host = await session.QueryAsync(HostFacts.Query(topology, member), cancellationToken);
             refusal = HostIdentityRule.OfForeignHost(Facts, host);
         }
         catch (EtcdHaException e)
@@ -123,7 +123,7 @@ internal sealed class ClusterGuard(
 
         if (request.Operation is not (ClusterOperation.Restore or ClusterOperation.Auxiliary))
         {
-            foreach (InspectedHost host in UnfinishedRule.WithFinishedRestore(Facts))
+            foreach (HostFacts host in UnfinishedRule.WithFinishedRestore(Facts))
             {
                 HostSession session = await hosts.OpenAsync(host.Member, cancellationToken);
                 session.Begin(run);
@@ -149,7 +149,7 @@ internal sealed class ClusterGuard(
         }
     }
 
-    private bool HasRecord(InspectedHost host)
+    private bool HasRecord(HostFacts host)
         => host.Records.Any(r => r.ClusterId == host.ClusterId && r.Uid == Facts.Identity.Uid && r.Revision > 0 && !r.Timeline.IsOpen);
 
     private async Task CheckAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
@@ -162,7 +162,7 @@ internal sealed class ClusterGuard(
             throw refusal;
         }
 
-        foreach (InspectedHost host in Facts.Hosts)
+        foreach (HostFacts host in Facts.Hosts)
         {
             if (HostIdentityRule.OfForeignHost(Facts, host) is { } foreign)
             {

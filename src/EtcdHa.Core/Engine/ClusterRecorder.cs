@@ -152,7 +152,7 @@ internal static class ClusterRecorder
             // Monitoring may have only read access.
         }
 
-        bool IsShownWithout(InspectedHost host) => (facts with { Hosts = [.. facts.Hosts.Where(h => h != host)] }).Break is not null;
+        bool IsShownWithout(HostFacts host) => (facts with { Hosts = [.. facts.Hosts.Where(h => h != host)] }).Break is not null;
     }
 
     public static Task WriteAsync(

@@ -12,12 +12,12 @@ namespace EtcdHa.Core.Engine;
 internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts, TimeProvider clock)
 {
     /// <summary>Reads the requested parts in one batch.</summary>
-    /// <param name="extra">A query to add to the batch. The caller reads its result from <see cref="InspectedHost.Answer"/>.</param>
+    /// <param name="extra">A query to add to the batch. The caller reads its result from <see cref="HostFacts.Answer"/>.</param>
     /// <param name="isNeeded">Whether a silent host gets the whole connect timeout.</param>
-    public async Task<InspectedHost> InspectAsync(
+    public async Task<HostFacts> InspectAsync(
         EtcdMember member, FactParts parts, HostQuery? extra, bool isNeeded, CancellationToken cancellationToken)
     {
-        HostQuery<InspectedHost> query = InspectedHost.Query(topology, member, parts);
+        HostQuery<HostFacts> query = HostFacts.Query(topology, member, parts);
         if (extra is not null)
         {
             query = query with { Needs = [.. query.Needs, extra] };
@@ -37,7 +37,7 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
     }
 
     /// <summary>Adds the log and the revision of an unhealthy member. After a failure or a timeout, returns what it has read.</summary>
-    public async Task<InspectedHost> ExplainAsync(InspectedHost host, CancellationToken cancellationToken)
+    public async Task<HostFacts> ExplainAsync(HostFacts host, CancellationToken cancellationToken)
     {
         EtcdMember member = host.Member;
         var reasons = new UnhealthyReasons(hosts);
@@ -73,7 +73,7 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
         }
     }
 
-    private bool HasExitedWithEditedManifest(InspectedHost host)
+    private bool HasExitedWithEditedManifest(HostFacts host)
     {
         if (!host.Etcd.HasExited || topology.ManagedBy != EtcdManager.EtcdHa)
         {

@@ -15,7 +15,7 @@ internal sealed record AppliedSettings(bool HasCaKey, EtcdBackupScheduleSettings
     {
         string key = member.PathOf(topology, KubeadmCertificates.CaKeyFile);
         return new(
-            $"[ ! -f {PosixShell.Quote(key)} ] || echo 'has-ca-key|'\n{ScheduledBackups.SettingsScript}",
-            answer => new(answer.Value("has-ca-key") is not null, ScheduledBackups.ReadSettings(answer)));
+            $"[ ! -f {PosixShell.Quote(key)} ] || echo 'has-ca-key|'\n{BackupTimerState.SettingsScript}",
+            answer => new(answer.Value("has-ca-key") is not null, BackupTimerState.ReadSettings(answer)));
     }
 }

@@ -96,7 +96,7 @@ internal sealed class StoppedControlPlane
         string[] hosts = ["127.0.0.1", "localhost", "::1", member.Address];
         string patterns = string.Join(' ', hosts.Select(host => "-e " + PosixShell.Quote("//" + EtcdUrls.HostAndPort(host, 0)[..^1])));
         return new(
-            $"if grep -hs -e --etcd-servers= {HostApiServer.Path} {RestoreFolder}/kube-apiserver.yaml | grep -qF {patterns}; then\n"
+            $"if grep -hs -e --etcd-servers= {ApiServerFacts.Path} {RestoreFolder}/kube-apiserver.yaml | grep -qF {patterns}; then\n"
                 + "echo 'stacked|'; fi",
             answer => answer.Value("stacked") is not null);
     }

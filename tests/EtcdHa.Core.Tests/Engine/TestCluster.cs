@@ -149,7 +149,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public async Task<EtcdPlan?> TryPlanAsync(EtcdPlanSettings? settings = null, IEtcdClusterClient? health = null)
     {
         await using ClusterHosts hosts = Connections();
-        return (await new ClusterPlanner(Context(hosts, health))
+        return (await new InstallPlanner(Context(hosts, health))
             .PlanAsync(Request(settings), TestContext.Current.CancellationToken)).CompletePlan;
     }
 

@@ -109,6 +109,6 @@ public sealed class FailedReadTests
         Assert.True(File.Exists(host["/var/lib/etcd/restore/snapshot.db"]));
     }
 
-    private static Task<InspectedHost> InspectAsync(TestHost host)
-        => host.Session.QueryAsync(InspectedHost.Query(Samples.Guide(), Samples.Guide().Members[0]), Token);
+    private static Task<HostFacts> InspectAsync(TestHost host)
+        => host.Session.QueryAsync(HostFacts.Query(Samples.Guide(), Samples.Guide().Members[0]), Token);
 }

@@ -26,9 +26,9 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     public async Task<FoundCauses> RunAsync(
         IReadOnlyList<EtcdMember> suspects, IReadOnlyList<EtcdMember> others, CancellationToken cancellationToken)
     {
-        CheckedHost?[] answers = await Task.WhenAll(
+        CauseChecks?[] answers = await Task.WhenAll(
             suspects.Concat(others).Select(member => CheckAsync(member, suspects, cancellationToken)));
-        CheckedHost[] all = [.. answers.OfType<CheckedHost>()];
+        CauseChecks[] all = [.. answers.OfType<CauseChecks>()];
         Link[] links = await LinksAsync(all, cancellationToken);
         HostCause[] clocks = [.. OfClocks(all)];
         List<HostCause> causes = [.. all.SelectMany(host => host.Causes()), .. OfLinks(links), .. clocks];
@@ -46,16 +46,16 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         Examination[] examinations = [.. all.Where(host => host.IsSuspect).Select(host => host.Examination(RuledOut(host)))];
         return new(causes, examinations) { Failures = _failures };
 
-        IEnumerable<string> RuledOut(CheckedHost host)
+        IEnumerable<string> RuledOut(CauseChecks host)
         {
             Link[] own = [.. links.Where(link => link.IsPeerPort && (link.From == host || link.To == host))];
             return own.Length > 0 && own.All(link => link.IsOpen) ? ["a firewall that drops packets between the peers"] : [];
         }
     }
 
-    private async Task<CheckedHost?> CheckAsync(EtcdMember member, IReadOnlyList<EtcdMember> suspects, CancellationToken cancellationToken)
+    private async Task<CauseChecks?> CheckAsync(EtcdMember member, IReadOnlyList<EtcdMember> suspects, CancellationToken cancellationToken)
     {
-        CheckedHost? first = await QueryAsync(member, suspects, cancellationToken);
+        CauseChecks? first = await QueryAsync(member, suspects, cancellationToken);
         if (first is not { HasKubeletJustFailed: true })
         {
             return first;
@@ -65,7 +65,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         return await QueryAsync(member, suspects, cancellationToken);
     }
 
-    private async Task<CheckedHost?> QueryAsync(EtcdMember member, IReadOnlyList<EtcdMember> suspects, CancellationToken cancellationToken)
+    private async Task<CauseChecks?> QueryAsync(EtcdMember member, IReadOnlyList<EtcdMember> suspects, CancellationToken cancellationToken)
     {
         try
         {
@@ -76,8 +76,8 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
             bool isSuspect = suspects.Contains(member);
             HostQuery[] zone = suspects.Count > 0 ? [HostFirewall.ZoneQuery(member)] : [];
             HostAnswer answer = await session.QueryAsync(
-                [.. zone, .. CheckedHost.Queries(subject, isSuspect)], cancellationToken, mayFail: true);
-            var host = new CheckedHost(subject, isSuspect, answer, ClockSample.Of(sent, clock.GetUtcNow(), answer.Values("clock")));
+                [.. zone, .. CauseChecks.Queries(subject, isSuspect)], cancellationToken, mayFail: true);
+            var host = new CauseChecks(subject, isSuspect, answer, ClockSample.Of(sent, clock.GetUtcNow(), answer.Values("clock")));
 
             // Throws here if the answer is unreadable.
             host.Causes();
@@ -96,20 +96,20 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         }
     }
 
-    private async Task<Link[]> LinksAsync(CheckedHost[] all, CancellationToken cancellationToken)
+    private async Task<Link[]> LinksAsync(CauseChecks[] all, CancellationToken cancellationToken)
     {
         // A host without its address cannot be reached for that reason.
-        CheckedHost[] present = [.. all.Where(host => host.Firewall is not null)];
+        CauseChecks[] present = [.. all.Where(host => host.Firewall is not null)];
         Link[] links = [.. (await Task.WhenAll(present.Select(ConnectAsync))).SelectMany(found => found)];
 
         // An etcd that keeps crashing listens only for a moment. A refused connection after its exit is no sign of a firewall.
-        CheckedHost[] refusing = [.. links.Where(link => link.IsRefused).Select(link => link.To).Distinct()];
+        CauseChecks[] refusing = [.. links.Where(link => link.IsRefused).Select(link => link.To).Distinct()];
         bool[] isAlive = await Task.WhenAll(refusing.Select(StillRunsAsync));
         return [.. links.Where(link => !link.IsRefused || isAlive[Array.IndexOf(refusing, link.To)])];
 
-        async Task<IEnumerable<Link>> ConnectAsync(CheckedHost from)
+        async Task<IEnumerable<Link>> ConnectAsync(CauseChecks from)
         {
-            (CheckedHost To, ReachableEndpoint Endpoint)[] targets =
+            (CauseChecks To, ReachableEndpoint Endpoint)[] targets =
             [
                 .. present.Where(to => to != from && (to.IsSuspect || from.IsSuspect)).SelectMany(
                     to => (int[])[to.Member.EffectivePeerPort(topology), to.Member.EffectiveClientPort(topology)],
@@ -130,18 +130,18 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
                 });
         }
 
-        async Task<bool> StillRunsAsync(CheckedHost host)
+        async Task<bool> StillRunsAsync(CauseChecks host)
         {
             string tests = string.Concat(host.Symptoms.Etcd.Own.Select(etcd => $"[ -d /proc/{etcd.Id} ] || echo 'etcd-exited|'\n"));
             return !links.Any(link => link.To == host && link.IsRefused && !link.IsOpen)
                 || (tests.Length > 0 && await TryAsync(host, new(tests, a => a)) is { } found && found.Value("etcd-exited") is null);
         }
 
-        Task<HostAnswer?> TryAsync(CheckedHost host, HostQuery<HostAnswer> query)
+        Task<HostAnswer?> TryAsync(CauseChecks host, HostQuery<HostAnswer> query)
             => hosts.TryQueryAsync(host.Member, query, QueryTime, cancellationToken);
     }
 
-    private static ReachableEndpoint EndpointOf(CheckedHost host, int port)
+    private static ReachableEndpoint EndpointOf(CauseChecks host, int port)
     {
         bool isListening = ListeningSocket.Read(host.Answer).Any(s => s.ConflictsWith(IPAddress.Parse(host.Member.Address), port));
         return new(host.Member, port, isListening) { Firewall = host.Firewall };
@@ -157,14 +157,14 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         ];
 
         // Healthy members have shown that their ports are open. If all failures involve one other member, the fault is that member's.
-        CheckedHost[] common = [.. failed.Select(l => l.From).Distinct().Where(host => failed.All(l => l.From == host || l.To == host))];
-        CheckedHost? isolated = common is [{ IsSuspect: true } only] && failed.DistinctBy(link => link.To).Count() > 1
+        CauseChecks[] common = [.. failed.Select(l => l.From).Distinct().Where(host => failed.All(l => l.From == host || l.To == host))];
+        CauseChecks? isolated = common is [{ IsSuspect: true } only] && failed.DistinctBy(link => link.To).Count() > 1
             && topology.Members.Contains(only.Member) ? only : null;
         return failed.GroupBy(link => isolated ?? link.To).OrderBy(blocked => blocked.Key.Member.Name)
             .Select(blocked => OfBlocked(blocked.Key, [.. blocked], links));
     }
 
-    private static HostCause OfBlocked(CheckedHost host, Link[] blocked, Link[] tested)
+    private static HostCause OfBlocked(CauseChecks host, Link[] blocked, Link[] tested)
     {
         Link[] incoming = [.. blocked.Where(link => link.To == host)];
         int[] ports = [.. blocked.Select(link => link.Endpoint.Port).Distinct()];
@@ -197,7 +197,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     }
 
     // A wrong clock alone does not stop etcd. It does if the certificates seem not yet valid, or expired.
-    private static IEnumerable<HostCause> OfClocks(CheckedHost[] all) =>
+    private static IEnumerable<HostCause> OfClocks(CauseChecks[] all) =>
         from pair in all.Zip(ClockCheck.Evaluate([.. all.Select(host => host.Clock)]))
         let host = pair.First
         let isInvalid = host.IsOutsideValidity()
@@ -211,7 +211,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         };
 
     // An expired certificate has its own finding.
-    private static IEnumerable<HostCause> OfRejections(CheckedHost[] all) =>
+    private static IEnumerable<HostCause> OfRejections(CauseChecks[] all) =>
         from host in all
         where host.IsSuspect
         let rejections = all.Where(peer => peer != host).Select(peer => (peer.Member, Error: peer.Symptoms.RejectionOf(host.Addresses)))
@@ -227,7 +227,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
                 .FirstOrDefault(source => all.Any(peer => peer != host && peer.Symptoms.RejectionOf([source]) is not null)),
         };
 
-    private sealed record Link(CheckedHost From, CheckedHost To, ReachableEndpoint Endpoint, CheckResult Result)
+    private sealed record Link(CauseChecks From, CauseChecks To, ReachableEndpoint Endpoint, CheckResult Result)
     {
         public bool IsPeerPort { get; init; }
 

@@ -15,7 +15,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// Diagnoses whether Kubernetes can use a healthy etcd. For an API server that does not work, it names the first broken link: the
 /// process, --etcd-servers, the connection, or a certificate.
 /// </summary>
-internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck host, HostApiServer server)
+internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck host, ApiServerFacts server)
 {
     private ApiServerAnswers Answers => host.Answers!;
 
@@ -153,7 +153,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             Proposal putBack = Starting(ShellSteps.Step(
                 $"On {host.Host}, find the control plane's manifests, and move them back to {EtcdTopology.DefaultManifestDirectory}:",
                 "find /etc/kubernetes /root /home /tmp -maxdepth 3 -name 'kube-*.yaml*'"));
-            yield return Broken($"{HostApiServer.Path} does not exist", putBack);
+            yield return Broken($"{ApiServerFacts.Path} does not exist", putBack);
         }
     }
 
@@ -242,7 +242,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             "neither it nor the kubelet is running",
             Starting(ShellSteps.Step($"On {host.Host}, start the kubelet:", "systemctl enable --now kubelet")), ReadLog()),
         { Processes: [], Manifest: null } => Broken(
-            $"{HostApiServer.Path} is invalid, or lacks --etcd-servers",
+            $"{ApiServerFacts.Path} is invalid, or lacks --etcd-servers",
             Starting($"Correct that file on {host.Host}. Do not leave a copy in its folder.")),
         _ => null,
     };
@@ -349,7 +349,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             ? facts.Commands.OnControlPlane(host, facts.Commands.UpdateApiServers().With("AllowOtherCluster", true))
             : Starting(ShellSteps.Step(
                 $"On {host.Host}, correct the endpoints:",
-                $"sed -i {PosixShell.Quote($"s|--etcd-servers=[^\" ]*|--etcd-servers={urls}|")} {HostApiServer.Path}",
+                $"sed -i {PosixShell.Quote($"s|--etcd-servers=[^\" ]*|--etcd-servers={urls}|")} {ApiServerFacts.Path}",
                 "systemctl restart kubelet"));
         if (Answers.Works == true || Answers.Endpoints.Any(endpoint => endpoint.IsOfCluster == false))
         {

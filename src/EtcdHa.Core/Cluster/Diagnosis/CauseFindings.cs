@@ -15,7 +15,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class CauseFindings
 {
     /// <summary>Whether the kubelet is already restarting etcd, so that starting it again cannot help.</summary>
-    public static bool IsCrashLooping(ClusterFacts facts, InspectedHost host)
+    public static bool IsCrashLooping(ClusterFacts facts, HostFacts host)
         => host.Etcd is { HasExited: true, IsKubeletRunning: true } && facts.Causes.Of(host.Member) is { LastErrors.Length: > 0 };
 
     /// <summary>Reports the causes that keep a member down.</summary>
@@ -35,7 +35,7 @@ internal static class CauseFindings
     private static IEnumerable<HostCause> All(ClusterFacts facts)
         => facts.OwnHosts.SelectMany(OfOtherManifests).Concat(facts.Causes.Causes);
 
-    private static IEnumerable<HostCause> OfOtherManifests(InspectedHost host) =>
+    private static IEnumerable<HostCause> OfOtherManifests(HostFacts host) =>
         from path in host.OtherEtcdManifests.Take(5)
         let result = ManifestCheck.OfOtherEtcd(host.Member, path)
 
@@ -47,7 +47,7 @@ internal static class CauseFindings
         };
 
     // The steps depend on the other members and on the backups, so they stay with the findings about the member and the quorum.
-    private static IEnumerable<Finding> OfDamage(ClusterFacts facts, InspectedHost host)
+    private static IEnumerable<Finding> OfDamage(ClusterFacts facts, HostFacts host)
     {
         string errors = facts.Causes.Of(host.Member)?.LastErrors ?? "";
         string? damage = host.VerifiedOwn(facts.Topology)?.Damage;
@@ -76,7 +76,7 @@ internal static class CauseFindings
     {
         EtcdMember member = cause.Member;
         Proposal byHand = Proposals.Manual(ShellSteps.Step(cause.Remedy, cause.Commands), member);
-        InspectedHost? host = facts.HostOf(member);
+        HostFacts? host = facts.HostOf(member);
         bool isDedicated = host is not null && HostKind.Of(facts.Topology) == HostKind.Dedicated;
         Proposal configure = Proposals.StartKubelet(member) with { Description = $"Configure and start the kubelet on {member}." };
 
@@ -132,7 +132,7 @@ internal static class CauseFindings
         };
     }
 
-    private static Proposal WithoutStart(ClusterFacts facts, HostCause cause, InspectedHost? host)
+    private static Proposal WithoutStart(ClusterFacts facts, HostCause cause, HostFacts? host)
     {
         HostKind kind = HostKind.Of(facts.Topology);
         string[] disable = kind.HasStaticPod ? [Proposals.MoveManifestAside] : facts.Commands.StopCommands(host?.Unit?.Name);
@@ -144,7 +144,7 @@ internal static class CauseFindings
         return cause.Id == PortInUse ? step.If(ChangeIsUnwanted, "that program is not needed") : step;
     }
 
-    private static IEnumerable<Proposal> OfAddress(ClusterFacts facts, HostCause cause, InspectedHost host)
+    private static IEnumerable<Proposal> OfAddress(ClusterFacts facts, HostCause cause, HostFacts host)
     {
         EtcdMember member = cause.Member;
         string address = cause.NewAddress ?? member.Address;

@@ -18,7 +18,7 @@ internal static class CertificateFindings
     public static DateTimeOffset? FirstExpiry(ClusterFacts facts)
     {
         // A member that has lost its data, or has never started, still has its certificates.
-        IEnumerable<InspectedHost> withoutData = facts.Hosts.Where(host => facts.RoleOf(host) == HostRole.Empty && host.IsInstalled);
+        IEnumerable<HostFacts> withoutData = facts.Hosts.Where(host => facts.RoleOf(host) == HostRole.Empty && host.IsInstalled);
         Placed[] placed = [.. OnHosts(facts), .. withoutData.SelectMany(OfEtcd)];
         if (OnPorts(facts) is null && placed.All(certificate => certificate.Name == KubeadmCertificates.CaName))
         {
@@ -60,7 +60,7 @@ internal static class CertificateFindings
     /// <summary>Finds the certificate and key files with which etcd cannot start. A running etcd may keep working without them.</summary>
     public static IEnumerable<Finding> OfFiles(ClusterFacts facts)
     {
-        foreach (InspectedHost host in facts.Members)
+        foreach (HostFacts host in facts.Members)
         {
             (string Name, string Text)[] problems =
             [
@@ -214,7 +214,7 @@ internal static class CertificateFindings
     }
 
     // etcd starts with these certificates, but its clients and peers reject them. A name may match a wildcard, so only addresses count.
-    private static IEnumerable<(string Name, string Text)> RejectedFiles(EtcdTopology topology, InspectedHost host) =>
+    private static IEnumerable<(string Name, string Text)> RejectedFiles(EtcdTopology topology, HostFacts host) =>
         from file in host.CertificateFiles
         where file is { Sha256: not null, Name: not KubeadmCertificates.CaName }
         let member = host.Member
@@ -251,14 +251,14 @@ internal static class CertificateFindings
         => facts.Hosts.Where(host => facts.RoleOf(host) is HostRole.Member or HostRole.Unknown)
             .SelectMany(host => OfEtcd(host).Concat(OfNode(facts, host)));
 
-    private static IEnumerable<Placed> OfEtcd(InspectedHost host) =>
+    private static IEnumerable<Placed> OfEtcd(HostFacts host) =>
         from file in host.Certificates
         let notAfter = file.Key == KubeadmCertificates.CaName ? file.Value.Documents.Max(d => d?.NotAfter) : file.Value.Document?.NotAfter
         where notAfter is not null
         select new Placed(host.Member, file.Key, notAfter.Value);
 
     // The kubelet renews its own certificate shortly before it expires.
-    private static IEnumerable<Placed> OfNode(ClusterFacts facts, InspectedHost host) =>
+    private static IEnumerable<Placed> OfNode(ClusterFacts facts, HostFacts host) =>
         from file in host.Node?.Certificates.AsEnumerable() ?? []
         where !KubeadmNode.CaNames.Contains(file.Key) && (file.Key != KubeadmNode.KubeletName || file.Value.NotAfter < facts.Now)
         select new Placed(host.Member, file.Key, file.Value.NotAfter);

@@ -14,7 +14,7 @@ internal static class DiskErrorFindings
 
     public static IEnumerable<Finding> Of(ClusterFacts facts)
     {
-        foreach (InspectedHost host in facts.Hosts)
+        foreach (HostFacts host in facts.Hosts)
         {
             if (host.Etcd.ReadFailure is { } failure)
             {
@@ -40,7 +40,7 @@ internal static class DiskErrorFindings
     private static Message ReadKernelLog(EtcdMember member) => ShellSteps.Step(
         $"On {member}, read the kernel log, and fix any fault of the storage:", "journalctl -k -p warning -n 30 --no-pager");
 
-    private static IEnumerable<Proposal> Steps(ClusterFacts facts, InspectedHost host, ReadFailure failure)
+    private static IEnumerable<Proposal> Steps(ClusterFacts facts, HostFacts host, ReadFailure failure)
     {
         EtcdMember member = host.Member;
         Message readLog = ReadKernelLog(member);

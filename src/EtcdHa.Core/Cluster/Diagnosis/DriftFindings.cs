@@ -31,7 +31,7 @@ internal static class DriftFindings
     }
 
     // A member that is down because of its CA or its image already has a finding.
-    private static IEnumerable<InspectedHost> HealthyHosts(ClusterFacts facts) => facts.Members.Where(h => facts.IsHealthy(h.Member));
+    private static IEnumerable<HostFacts> HealthyHosts(ClusterFacts facts) => facts.Members.Where(h => facts.IsHealthy(h.Member));
 
     private static IEnumerable<Finding> OfCa(ClusterFacts facts) => Difference(
         facts, "the CA", HealthyHosts(facts),
@@ -42,9 +42,9 @@ internal static class DriftFindings
     {
         string desired = EtcdImage.For(facts.Topology);
 
-        InspectedHost[] hosts = [.. HealthyHosts(facts).Where(host => host.Image is not null)];
-        HostClaim<InspectedHost, string?>? usual = facts.Claim(hosts, host => host.Image);
-        foreach (InspectedHost host in hosts.Where(host => !EtcdImage.AreSame(host.Image!, desired)))
+        HostFacts[] hosts = [.. HealthyHosts(facts).Where(host => host.Image is not null)];
+        HostClaim<HostFacts, string?>? usual = facts.Claim(hosts, host => host.Image);
+        foreach (HostFacts host in hosts.Where(host => !EtcdImage.AreSame(host.Image!, desired)))
         {
             bool isNewer = EtcdImage.VersionIn(desired) is { } version && host.Version > version;
             bool isOdd = usual is { IsUndisputed: false } || host.Image != usual!.Value;
@@ -62,7 +62,7 @@ internal static class DriftFindings
     }
 
     // A refresh ignores the image of a single host, and an installation refuses to downgrade it.
-    private static Proposal[] ForOddImage(ClusterFacts facts, InspectedHost host, bool isNewer)
+    private static Proposal[] ForOddImage(ClusterFacts facts, HostFacts host, bool isNewer)
     {
         if (!isNewer)
         {
@@ -89,7 +89,7 @@ internal static class DriftFindings
             yield break;
         }
 
-        foreach (InspectedHost host in usual.IsMajority ? usual.Others : usual.IsUndisputed ? [] : facts.Members)
+        foreach (HostFacts host in usual.IsMajority ? usual.Others : usual.IsUndisputed ? [] : facts.Members)
         {
             if (host.AppliedSettings.Schedule is { } own && own != desired)
             {
@@ -170,7 +170,7 @@ internal static class DriftFindings
         };
 
     private static IEnumerable<Finding> Difference(
-        ClusterFacts facts, string what, IEnumerable<InspectedHost> hosts, Func<InspectedHost, string?> valueOf, Proposal proposal)
+        ClusterFacts facts, string what, IEnumerable<HostFacts> hosts, Func<HostFacts, string?> valueOf, Proposal proposal)
     {
         IGrouping<string?, EtcdMember>[] groups =
             [.. hosts.GroupBy(valueOf, host => host.Member).Where(group => !string.IsNullOrEmpty(group.Key))];

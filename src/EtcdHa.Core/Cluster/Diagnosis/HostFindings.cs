@@ -64,7 +64,7 @@ internal static class HostFindings
             facts.Commands.DisableBootstrap());
     }
 
-    private static IEnumerable<Finding> OfHost(ClusterFacts facts, InspectedHost host)
+    private static IEnumerable<Finding> OfHost(ClusterFacts facts, HostFacts host)
     {
         EtcdMember member = host.Member;
         bool isHealthy = facts.IsHealthy(member);

@@ -40,7 +40,7 @@ internal static class KubeadmConfigFindings
         string? text = facts.ControlPlane.Where(host => host.Member is not null).Select(host => host.Answers?.Configuration)
             .FirstOrDefault(found => found is not null && facts.Topology.ManagedBy == EtcdManager.Kubeadm);
         KubeadmFile? shared = KubeadmFile.TryRead(text, "the kubeadm-config ConfigMap");
-        foreach (InspectedHost host in facts.OwnHosts)
+        foreach (HostFacts host in facts.OwnHosts)
         {
             // EtcdHa's own file repeats the topology, with which the manifest is compared elsewhere, except during a split.
             KubeadmFile? own = facts.IsSplit ? KubeadmFile.TryRead(host.KubeadmConfig, MemberSteps.KubeadmConfigPath) : null;
@@ -73,7 +73,7 @@ internal static class KubeadmConfigFindings
 
     public static IEnumerable<Finding> OfKubelet(ClusterFacts facts)
     {
-        foreach (InspectedHost host in facts.OwnHosts.Where(host => host.OverridingDropIn is not null))
+        foreach (HostFacts host in facts.OwnHosts.Where(host => host.OverridingDropIn is not null))
         {
             EtcdMember member = host.Member;
             string evidence = $"the kubelet ignores kubeadm's kubeconfig because of {host.OverridingDropIn}, so the node cannot register";

@@ -25,7 +25,7 @@ internal static class ManifestFindings
             facts.Commands.SupplySettings(member).When(facts.IsHealthy(member) && HostKind.Of(facts.Topology).HasStaticPod));
 
     // Such an etcd starts an empty cluster that looks healthy.
-    private static Finding? OfVolume(ClusterFacts facts, InspectedHost host)
+    private static Finding? OfVolume(ClusterFacts facts, HostFacts host)
     {
         if (!host.Etcd.KeepsDataInContainer)
         {
@@ -62,7 +62,7 @@ internal static class ManifestFindings
     }
 
     // Whether etcd may start depends on its data, so the step only makes the member a stopped one.
-    private static Finding? OfMoved(ClusterFacts facts, InspectedHost host)
+    private static Finding? OfMoved(ClusterFacts facts, HostFacts host)
     {
         EtcdMember member = host.Member;
         if (host is not { MovedManifest: { } moved, Restore: null, Operations: [] } || facts.View.Find(member) is null)
@@ -95,7 +95,7 @@ internal static class ManifestFindings
     }
 
     // The search for causes reports the manifest of a member that is down.
-    private static Finding? OfInvalid(ClusterFacts facts, InspectedHost host)
+    private static Finding? OfInvalid(ClusterFacts facts, HostFacts host)
         => host.Etcd is { Manifest: not null, NextStart: null } && facts.IsHealthy(host.Member)
             ? new(
                 ManifestInvalid, Warning, host.Member.Name,

@@ -30,7 +30,7 @@ internal static class MemberFindings
     }
 
     /// <summary>Checks whether etcd has exited with an edited manifest, and whether the topology's manifest can replace it.</summary>
-    public static bool CanResetManifest(ClusterFacts facts, InspectedHost host)
+    public static bool CanResetManifest(ClusterFacts facts, HostFacts host)
         => host.HasExitedWithEditedManifest && host.Etcd.IsKubeletRunning
             && facts.IsAllowed(facts.Commands.InstallManifest(host.Member));
 
@@ -49,7 +49,7 @@ internal static class MemberFindings
     {
         Proposals commands = facts.Commands;
         EtcdMemberStatus status = facts.StatusOf(member);
-        InspectedHost? host = facts.HostOf(member);
+        HostFacts? host = facts.HostOf(member);
         if (status.State == EtcdMemberState.Healthy)
         {
             if (!NextStartRule.RunsWithDeletedData(facts.Topology, member, host?.Etcd))
@@ -166,7 +166,7 @@ internal static class MemberFindings
 
     // Describes data that has another cluster ID and is not known to be older than the running cluster. A restore always raises the
     // revision, so newer data is not a leftover from before a restore, and may be the only good copy.
-    private static string? WhyNewer(ClusterFacts facts, InspectedHost host)
+    private static string? WhyNewer(ClusterFacts facts, HostFacts host)
     {
         long? own = host.Position?.Revision;
         long? cluster = facts.Comparison.Max(row => row.Revision);
@@ -190,7 +190,7 @@ internal static class MemberFindings
         }
     }
 
-    private static IEnumerable<Proposal> Start(ClusterFacts facts, InspectedHost host)
+    private static IEnumerable<Proposal> Start(ClusterFacts facts, HostFacts host)
     {
         EtcdMember member = host.Member;
         Proposal start = FirstStep(facts, host);
@@ -222,7 +222,7 @@ internal static class MemberFindings
             + "If etcd exits, run:" + CommandText.Log(facts.Topology, member.Name),
         member).As(EtcdActionKind.Start);
 
-    private static Proposal FirstStep(ClusterFacts facts, InspectedHost host)
+    private static Proposal FirstStep(ClusterFacts facts, HostFacts host)
     {
         if (host.Etcd.IsRunning)
         {

@@ -21,7 +21,7 @@ internal static class MemberStatuses
     /// <summary>Returns the status of a member of the topology.</summary>
     public static EtcdMemberStatus StatusOf(this ClusterFacts facts, EtcdMember member)
     {
-        InspectedHost? host = facts.HostOf(member);
+        HostFacts? host = facts.HostOf(member);
         EtcdMemberStatus status = Of(facts.View, member, facts.View.Find(member), host?.Log ?? "");
         if (host is not null && facts.AwaitsBootstrap(member)
             && status is { State: EtcdMemberState.DataLost, Data: EtcdDataOwner.None })

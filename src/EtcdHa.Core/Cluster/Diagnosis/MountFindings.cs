@@ -13,16 +13,16 @@ internal static class MountFindings
     public static IEnumerable<Finding> Of(ClusterFacts facts)
     {
         // The empty data can have another cluster ID, so the role of the host shows nothing.
-        InspectedHost[] hosts = [.. facts.Hosts.Where(h => h.Etcd.MissingMount is not null && facts.OwnerOf(h) != Ownership.Foreign)];
+        HostFacts[] hosts = [.. facts.Hosts.Where(h => h.Etcd.MissingMount is not null && facts.OwnerOf(h) != Ownership.Foreign)];
         if (hosts.Length == 0)
         {
             yield break;
         }
 
         EtcdMember[] members = [.. hosts.Select(host => host.Member)];
-        InspectedHost[] inUse = [.. hosts.Where(host => ServesCurrentData(facts, host.Member))];
-        InspectedHost[] empty = [.. hosts.Except(inUse)];
-        InspectedHost[] active = [.. empty.Where(host => host.Etcd.MayRun || host.Unit?.State == "activating")];
+        HostFacts[] inUse = [.. hosts.Where(host => ServesCurrentData(facts, host.Member))];
+        HostFacts[] empty = [.. hosts.Except(inUse)];
+        HostFacts[] active = [.. empty.Where(host => host.Etcd.MayRun || host.Unit?.State == "activating")];
         string sources = string.Join(", ", hosts.Select(host => host.Etcd.MissingMount!.Source).Distinct());
         string points = string.Join(", ", hosts.Select(host => host.Etcd.MissingMount!.MountPoint).Distinct());
         string running = members.Any(facts.Runs) ? $". etcd runs without it on {Proposals.Names(members.Where(facts.Runs))}" : "";
@@ -50,10 +50,10 @@ internal static class MountFindings
         => facts.HasQuorum && facts.IsHealthy(member) && !facts.MayHaveLostData && facts.UidKeys.Values.Any(facts.History.HasKey);
 
     // Without a UID key, only the operator knows whether a cluster that would lose its quorum serves the right data.
-    private static IEnumerable<Proposal> AllAtOnce(ClusterFacts facts, InspectedHost[] hosts, InspectedHost[] active)
+    private static IEnumerable<Proposal> AllAtOnce(ClusterFacts facts, HostFacts[] hosts, HostFacts[] active)
     {
         Proposal next = NextPart(facts, hosts, active);
-        InspectedHost[] serving = [.. hosts.Where(host => facts.IsHealthy(host.Member))];
+        HostFacts[] serving = [.. hosts.Where(host => facts.IsHealthy(host.Member))];
         return facts.HasQuorum && !facts.MayHaveLostData && serving.Length > facts.Quorum.FaultTolerance
             ? OneAtATime(facts, serving).Select(facts.Commands.IfPresentDataIsWanted)
                 .Prepend(next.If(EarlierDataIsWanted, facts.Commands.DataIsWrong))
@@ -61,7 +61,7 @@ internal static class MountFindings
     }
 
     // The disks have older data. If a majority went back to them at once, the writes since then would be lost.
-    private static Proposal[] OneAtATime(ClusterFacts facts, InspectedHost[] hosts)
+    private static Proposal[] OneAtATime(ClusterFacts facts, HostFacts[] hosts)
     {
         EtcdMember[] members = [.. hosts.Select(host => host.Member)];
         Proposal stop = facts.Commands.Stop(members[0]);
@@ -78,7 +78,7 @@ internal static class MountFindings
     }
 
     // Stop all, mount all, start all.
-    private static Proposal NextPart(ClusterFacts facts, InspectedHost[] hosts, InspectedHost[] active)
+    private static Proposal NextPart(ClusterFacts facts, HostFacts[] hosts, HostFacts[] active)
     {
         EtcdMember[] members = [.. hosts.Select(host => host.Member)];
         Message mount = Message.Join(hosts.GroupBy(host => host.Etcd.MissingMount!.MountPoint, host => host.Member).Select(

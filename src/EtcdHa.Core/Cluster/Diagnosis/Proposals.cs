@@ -265,7 +265,7 @@ internal sealed class Proposals(ClusterFacts facts)
         members);
 
     /// <summary>Unlike Stop-EtcdMember, this needs neither an answer from etcd nor a majority of the hosts.</summary>
-    public Proposal StopByHand(string reason, params IReadOnlyList<InspectedHost> hosts)
+    public Proposal StopByHand(string reason, params IReadOnlyList<HostFacts> hosts)
     {
         EtcdMember[] members = [.. hosts.Select(host => host.Member)];
         return Manual(ShellSteps.Step($"{reason} On {Names(members)}, run:", StopCommands(hosts[0].Unit?.Name)), members)
@@ -276,7 +276,7 @@ internal sealed class Proposals(ClusterFacts facts)
         ? [$"systemctl stop {PosixShell.Word(unit ?? "etcd")}"]
         : [MoveManifestAside, "timeout 120 " + ShellSteps.Shell("while pgrep -x etcd >/dev/null; do sleep 1; done")];
 
-    public Proposal StopEmptyVoter(InspectedHost host) => StopByHand(
+    public Proposal StopEmptyVoter(HostFacts host) => StopByHand(
         $"Before any other member starts, stop etcd on {host.Member}. Without its data, it would help a member that lacks the latest "
             + "writes to become the leader.",
         host);
@@ -440,7 +440,7 @@ internal sealed class Proposals(ClusterFacts facts)
 
     private static string Gone(EtcdMember[] members) => $"{HostsOf(members)} {(members.Length == 1 ? "is" : "are")} gone permanently";
 
-    private bool CanRefreshFrom(InspectedHost host)
+    private bool CanRefreshFrom(HostFacts host)
     {
         if (facts.RespondingClusterId is { } responding && responding != host.ClusterId)
         {

@@ -190,7 +190,7 @@ internal static class QuorumFindings
 
         // A voter can help to regain the quorum if it has usable data. A learner does not count toward the quorum.
         EtcdMember[] voters = [.. facts.Voters];
-        InspectedHost[] intact =
+        HostFacts[] intact =
         [
             .. facts.Members.Where(h => voters.Contains(h.Member)
                 && facts.StatusOf(h.Member).State is not (EtcdMemberState.DataLost or EtcdMemberState.DataUnavailable)),
@@ -245,7 +245,7 @@ internal static class QuorumFindings
     }
 
     // A restore reads only the database. Without a quorum, a start changes nothing but to apply the rest of the log to it.
-    private static IEnumerable<Proposal> StartOnce(ClusterFacts facts, InspectedHost[] survivors) =>
+    private static IEnumerable<Proposal> StartOnce(ClusterFacts facts, HostFacts[] survivors) =>
         from host in survivors
         where host is { MayHaveUnsavedWrites: true, IsDamaged: false, Position: not null }
         where host.Etcd is { IsKubeletRunning: false, Manifest: not null }
@@ -270,13 +270,13 @@ internal static class QuorumFindings
 
     // Returns the commands that start the members, in the order in which they must run. Install-EtcdCluster comes last, because it waits
     // for the quorum.
-    private static IEnumerable<Proposal> Start(ClusterFacts facts, InspectedHost[] intact)
+    private static IEnumerable<Proposal> Start(ClusterFacts facts, HostFacts[] intact)
     {
-        EtcdMember[] Down(Func<InspectedHost, bool> filter)
+        EtcdMember[] Down(Func<HostFacts, bool> filter)
             => [.. intact.Where(h => !h.Etcd.IsRunning && filter(h)).Except(MustWait(facts, intact)).Select(h => h.Member)];
 
-        bool NeedsManifest(InspectedHost host) => !host.IsInstalled || MemberFindings.CanResetManifest(facts, host);
-        bool IsCrashLooping(InspectedHost host) => CauseFindings.IsCrashLooping(facts, host);
+        bool NeedsManifest(HostFacts host) => !host.IsInstalled || MemberFindings.CanResetManifest(facts, host);
+        bool IsCrashLooping(HostFacts host) => CauseFindings.IsCrashLooping(facts, host);
 
         yield return Proposals.StartKubelet(Down(h => h is { IsInstalled: true, Etcd.IsKubeletRunning: false })).As(EtcdActionKind.Start);
         yield return facts.Commands.Start(Down(h => h.Etcd.IsKubeletRunning && !NeedsManifest(h) && !IsCrashLooping(h)));
@@ -287,7 +287,7 @@ internal static class QuorumFindings
     }
 
     // A majority whose disks went back in time could elect a leader without the newest data. A minority needs that member's vote.
-    private static IEnumerable<InspectedHost> MustWait(ClusterFacts facts, InspectedHost[] intact)
+    private static IEnumerable<HostFacts> MustWait(ClusterFacts facts, HostFacts[] intact)
     {
         long? newest = intact.Max(host => host.Position?.Revision);
         return intact.Where(host => host.Position?.Revision < newest).OrderBy(host => host.Etcd.Stopped is not null)
@@ -295,7 +295,7 @@ internal static class QuorumFindings
     }
 
     // Returns what to check if enough members have their data, but no command can start any more of them.
-    private static Proposal Investigate(ClusterFacts facts, InspectedHost[] intact)
+    private static Proposal Investigate(ClusterFacts facts, HostFacts[] intact)
     {
         EtcdMember[] members = [.. intact.Select(h => h.Member)];
         return Proposals.Manual(
@@ -309,7 +309,7 @@ internal static class QuorumFindings
     }
 
     // Restart-EtcdMember is refused here, because the quorum guard cannot tell whether a member that does not respond is serving clients.
-    private static IEnumerable<Proposal> EndHanging(ClusterFacts facts, InspectedHost[] intact) =>
+    private static IEnumerable<Proposal> EndHanging(ClusterFacts facts, HostFacts[] intact) =>
         from host in intact
         where host.IsAwaitingFirstQuorum
             && host.Etcd is { Own.Count: 1, Manifest: not null, IsKubeletRunning: true, LacksDataFiles: false }

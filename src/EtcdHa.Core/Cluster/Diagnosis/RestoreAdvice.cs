@@ -99,7 +99,7 @@ internal static class RestoreAdvice
     }
 
     /// <summary>Returns the writes that a restore from a member loses, as the words after "You lose".</summary>
-    public static string LossOf(InspectedHost survivor) => $"writes that had not reached {survivor.Member}"
+    public static string LossOf(HostFacts survivor) => $"writes that had not reached {survivor.Member}"
         + (survivor.MayHaveUnsavedWrites ? ", and, if its etcd has crashed, its last writes, which are only in its write-ahead log" : "");
 
     // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
@@ -137,7 +137,7 @@ internal static class RestoreAdvice
 
         // If a majority of the hosts have the newest data, with a different cluster ID than the topology, the cluster was restored from
         // another workstation.
-        InspectedHost[] majority = facts.NeedsRollback ? [] : RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts));
+        HostFacts[] majority = facts.NeedsRollback ? [] : RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts));
         if (majority.MaxBy(Position) is not { } newest)
         {
             return null;
@@ -148,7 +148,7 @@ internal static class RestoreAdvice
         return wasRestoredElsewhere ? facts.Commands.Refresh() : null;
 
         // The Raft index alone is unreliable, because a restore resets it.
-        static (long? Revision, ulong? Index) Position(InspectedHost host) => (host.Position?.Revision, host.Position?.Index);
+        static (long? Revision, ulong? Index) Position(HostFacts host) => (host.Position?.Revision, host.Position?.Index);
     }
 
     // A node without any manifest looks like one that has left the control plane.

@@ -28,7 +28,7 @@ internal static class SplitFindings
             Hold = new("you must choose between the separate clusters first"),
         };
 
-        bool IsRestored(InspectedHost? host)
+        bool IsRestored(HostFacts? host)
             => host?.Records.Any(
                 record => record.ClusterId == host.ClusterId && record.Timeline.IsRestoredSince(facts.ClusterId ?? "")) == true;
     }

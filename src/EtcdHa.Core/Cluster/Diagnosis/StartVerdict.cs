@@ -47,7 +47,7 @@ internal static class StartVerdict
     /// Returns the members without data that must be stopped before another member starts. Such a member votes for any candidate, so it
     /// can give the quorum to a member that lacks acknowledged writes. Empty if all other members are known to have the same data.
     /// </summary>
-    public static InspectedHost[] EmptyVoters(ClusterFacts facts)
+    public static HostFacts[] EmptyVoters(ClusterFacts facts)
     {
         if (facts.HasQuorum)
         {
@@ -66,7 +66,7 @@ internal static class StartVerdict
         return [.. facts.OwnHosts.Where(host => (mayDiffer || host.Position?.Revision > KnownRevision.Empty) && MayVote(host))];
 
         // An etcd that runs with deleted files still has its data, so a host without files counts only while etcd is down.
-        bool MayVote(InspectedHost host)
+        bool MayVote(HostFacts host)
         {
             bool keepsTryingToJoin = host is { ClusterId: null, Etcd: { HasExited: true, IsKubeletRunning: true } };
             bool waitsForQuorum = facts.HasStartedEmpty(host) && host.Etcd.MayRun;

@@ -128,7 +128,7 @@ internal static class UnfinishedFindings
                 "Run Get-EtcdCluster with the staging folder in which the CA rotation was started. If that folder is lost, run "
                 + "Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder.");
             RotationRecord? record = facts.MostRecorded<RotationRecord>(facts.Members);
-            InspectedHost[] claimants = record is null || facts.DoubtAbout(record) is null ? []
+            HostFacts[] claimants = record is null || facts.DoubtAbout(record) is null ? []
                 : [.. facts.Members.Where(host => host.Recorded(OperationKind.CaRotation) == record)];
             yield return new Finding(
                 CaRotationUnfinished, Warning, null, $"a CA rotation from another staging folder is unfinished: {recorded}",

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>Diagnoses an interrupted restore, and finds the steps that resume it or abandon it.</summary>
 /// <param name="marked">The hosts that have the record of a restore.</param>
-internal sealed class UnfinishedRestore(ClusterFacts facts, InspectedHost[] marked)
+internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
 {
     private const string CannotResume = "you cannot resume";
     private const string Unwanted = "the restore is no longer wanted";
@@ -57,7 +57,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, InspectedHost[] mark
 
     private static IEnumerable<Finding> Findings(ClusterFacts facts)
     {
-        InspectedHost[] stopped = [.. facts.OwnHosts.Where(host => host.IsControlPlaneStopped)];
+        HostFacts[] stopped = [.. facts.OwnHosts.Where(host => host.IsControlPlaneStopped)];
         if (Of(facts) is { } restore)
         {
             yield return restore.Report(stopped);
@@ -75,17 +75,17 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, InspectedHost[] mark
         }
     }
 
-    private static string Names(IEnumerable<InspectedHost> hosts) => Proposals.Names(hosts.Select(host => host.Member));
+    private static string Names(IEnumerable<HostFacts> hosts) => Proposals.Names(hosts.Select(host => host.Member));
 
-    private bool IsRestored(InspectedHost host) => host.IsRestoredBy(_record);
+    private bool IsRestored(HostFacts host) => host.IsRestoredBy(_record);
 
-    private bool LacksManifest(InspectedHost host) => facts.RoleOf(host) == HostRole.Member && !host.IsInstalled;
+    private bool LacksManifest(HostFacts host) => facts.RoleOf(host) == HostRole.Member && !host.IsInstalled;
 
     // The ID of the restored cluster depends on its members and their addresses.
     private bool Creates(IReadOnlyList<EtcdMember> members) => _record.ClusterId
         == EtcdIds.Hex(EtcdIds.ClusterId(Topology with { Members = members, InitialClusterToken = _record.Token, ClusterId = null }));
 
-    private Finding Report(InspectedHost[] stopped)
+    private Finding Report(HostFacts[] stopped)
     {
         string evidence = $"a restore is unfinished on {Names(marked)}"
             + (stopped.Length > 0 ? $", and has stopped the API server on {Names(stopped)}" : "");
@@ -124,7 +124,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, InspectedHost[] mark
     // Checks that the restore has stopped enough members to end the quorum, and that none of them has run since.
     private bool HasStoppedCluster()
     {
-        InspectedHost[] stopped = [.. marked.Where(host => host.Restore!.HasStayedStopped is not null)];
+        HostFacts[] stopped = [.. marked.Where(host => host.Restore!.HasStayedStopped is not null)];
         int members = OnlyMember is null ? Topology.Members.Count : 1;
         return facts.RespondingClusterId is null && !QuorumRule.IsMajority(members - stopped.Length, members)
             && stopped.All(host => IsRestored(host) || host is { Restore.HasStayedStopped: true, Etcd.MayRun: false });
@@ -217,7 +217,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, InspectedHost[] mark
     {
         string folder = PosixShell.Word(RestoreRecord.Folder(Topology));
         string delete = ShellSteps.Shell($"[ ! -f {folder}/mark ] || rm -r {folder}");
-        InspectedHost[] hosts =
+        HostFacts[] hosts =
             [.. facts.OwnHosts.Where(h => facts.RoleOf(h) != HostRole.Leftover && (h.Restore is not null || h.IsControlPlaneStopped))];
         if (hosts.Any(host => host.Restore is not null))
         {
@@ -229,7 +229,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, InspectedHost[] mark
         Proposal cleanUp = Step(marked, [delete]);
         return [facts.HasQuorum ? cleanUp : cleanUp.Blocked("the cluster must have a quorum first")];
 
-        Proposal Step(InspectedHost[] targets, string[] commands)
+        Proposal Step(HostFacts[] targets, string[] commands)
             => Proposals.Manual(ShellSteps.Step($"{sentence} On {Names(targets)}, run:", commands), [.. targets.Select(h => h.Member)]);
     }
 }

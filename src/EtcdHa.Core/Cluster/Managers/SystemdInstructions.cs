@@ -63,7 +63,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     private string DirectoryOf(EtcdMember member)
     {
         const string Unknown = "<data directory>";
-        InspectedHost? host = facts.HostOf(member);
+        HostFacts? host = facts.HostOf(member);
         if (host?.Etcd.Own.FirstOrDefault(etcd => etcd.HoldsOtherData) is { } running)
         {
             return (running.OtherDataDirectory ?? running.Settings["data-dir"]) is ['/', ..] path ? Word(path) : Unknown;
@@ -79,7 +79,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
     // A unit on another host is a guess, and one host must not choose what the operator starts or stops there.
     private string UnitOf(EtcdMember member)
     {
-        IEnumerable<InspectedHost> known = facts.Hosts.Where(host => host.Unit is not null);
+        IEnumerable<HostFacts> known = facts.Hosts.Where(host => host.Unit is not null);
         var usual = MostHosts.Say(known, host => host.Unit!.Name, Topology.Members.Count);
         string? name = facts.HostOf(member)?.Unit?.Name ?? (usual is { IsUndisputed: true } ? usual.Value : null);
         return name is null or ['-', ..] ? "etcd" : name;

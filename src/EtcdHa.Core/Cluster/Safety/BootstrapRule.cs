@@ -14,8 +14,8 @@ internal static class BootstrapRule
     /// </summary>
     public static EtcdHaException? OfQuorum(ClusterFacts facts, ChangeRequest request)
     {
-        InspectedHost[] empty = [.. facts.WithoutData];
-        InspectedHost[] startable = request.Operation switch
+        HostFacts[] empty = [.. facts.WithoutData];
+        HostFacts[] startable = request.Operation switch
         {
             // These operations write no manifest. They can start etcd only where it is installed, by fixing what kept it from starting.
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
@@ -26,7 +26,7 @@ internal static class BootstrapRule
         };
 
         // The node of kubeadm init bootstraps without any other member. Refusing to start the others would only keep the quorum lost.
-        bool IsUnaffected(InspectedHost host) => facts.Topology.ManagedBy == EtcdManager.Kubeadm && !request.IsTarget(host.Member)
+        bool IsUnaffected(HostFacts host) => facts.Topology.ManagedBy == EtcdManager.Kubeadm && !request.IsTarget(host.Member)
             && host.Etcd.Settings?["initial-cluster"]?.Contains(',', StringComparison.Ordinal) == false;
         bool CouldFormCluster() => startable.Length >= facts.Majority || startable.Any(h => !IsUnaffected(h) && CanBootstrap(h, startable));
         if (!facts.IsBootstrapped || !CouldFormCluster())
@@ -46,7 +46,7 @@ internal static class BootstrapRule
     public static EtcdHaException? OfMember(ClusterFacts facts, ChangeRequest request)
     {
         // A member without client URLs in the member list has never started, so it had no data to lose.
-        InspectedHost? lost = facts.WithoutData.FirstOrDefault(
+        HostFacts? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsTarget(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         if (!facts.IsBootstrapped || request.Operation is not Install || lost is null)
         {
@@ -58,13 +58,13 @@ internal static class BootstrapRule
     }
 
     // Data that is unreadable or not mounted is not lost, so the operator must not be advised to restore or repair.
-    private static EtcdHostException? DiskFault(IEnumerable<InspectedHost> hosts) => hosts
+    private static EtcdHostException? DiskFault(IEnumerable<HostFacts> hosts) => hosts
         .Select(h => h.Etcd.ReadFailure?.Refusal(h.HostName, h.Member) ?? h.Etcd.MissingMount?.Refusal(h.HostName, h.Member))
         .FirstOrDefault(refusal => refusal is not null);
 
     // A bootstrap needs a majority of the manifest's --initial-cluster. That flag omits members that joined later, so this majority can be
     // smaller than the current quorum.
-    private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
+    private static bool CanBootstrap(HostFacts host, HostFacts[] empty)
     {
         // kubeadm init leaves out the flag, and etcd's default is "new".
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] == InitialClusterState.Existing)

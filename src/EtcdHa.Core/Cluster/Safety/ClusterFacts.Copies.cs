@@ -99,7 +99,7 @@ internal sealed partial record ClusterFacts
         return Hosts.SelectMany(RevisionsOn).Any(known => known.Timeline?.Includes(fork) == true)
             || Hosts.Count(host => RevisionsOn(host).Any(known => current.Is(known.Timeline) && known.Revision > fork.Revision)) < Majority;
 
-        IEnumerable<KnownRevision> RevisionsOn(InspectedHost host) =>
+        IEnumerable<KnownRevision> RevisionsOn(HostFacts host) =>
         [
             .. Copies.Where(other => other.Host == host.Member).Select(other => other.Known).OfType<KnownRevision>(),
             .. host.Records.Intersect(OwnRecords).Select(record => KnownRevision.Of(record, host.Member.Name)),
@@ -194,7 +194,7 @@ internal sealed partial record ClusterFacts
             Problem = verified.Revision <= KnownRevision.Empty ? "it has no key that could be salvaged" : copy.Problem,
         };
 
-    private DataCopy BelowMountPoint(InspectedHost host) => new(EtcdDataCopyKind.Directory, host.Member, Topology.DataDirectory)
+    private DataCopy BelowMountPoint(HostFacts host) => new(EtcdDataCopyKind.Directory, host.Member, Topology.DataDirectory)
     {
         Known = (RevisionOf(host) ?? ServedRevisionOf(host.Member)) is { } known ? known with { Timeline = null } : null,
         Keys = Served.GetValueOrDefault(host.Member.Name)?.Keys,
@@ -257,7 +257,7 @@ internal sealed partial record ClusterFacts
         };
     }
 
-    private DataCopy CopyOf(OtherDatabase database, InspectedHost host)
+    private DataCopy CopyOf(OtherDatabase database, HostFacts host)
     {
         VerifiedDatabase? verified = host.Verified.GetValueOrDefault(database.Path);
         if (database.Content is not { } content)

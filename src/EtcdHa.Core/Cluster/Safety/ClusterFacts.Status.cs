@@ -176,7 +176,7 @@ internal sealed partial record ClusterFacts
         && running.All(host => host.IsAwaitingFirstQuorum);
 
     /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
-    public IEnumerable<InspectedHost> OwnHosts => Hosts.Where(h => RoleOf(h) != HostRole.Foreign);
+    public IEnumerable<HostFacts> OwnHosts => Hosts.Where(h => RoleOf(h) != HostRole.Foreign);
 
     public IEnumerable<EtcdMember> Voters => Topology.Members.Where(member => View.Find(member) is not { IsLearner: true });
 
@@ -244,12 +244,12 @@ internal sealed partial record ClusterFacts
     }
 
     /// <summary>Returns the revision in the database of a member that is not up to date; null if it is unknown.</summary>
-    public KnownRevision? RevisionOf(InspectedHost host) => host.Position is { } position && !IsUpToDate(host.Member)
+    public KnownRevision? RevisionOf(HostFacts host) => host.Position is { } position && !IsUpToDate(host.Member)
         ? new(position.Revision, $"the data of {host.Member}", TimelineOf(host)) { HasUidKey = host.HasUidKey, IsFromCluster = true }
         : null;
 
     /// <summary>Checks whether a host's data is from before a restore that the cluster has recorded.</summary>
-    public bool IsSuperseded(InspectedHost host) => host.ClusterId is { } id && IsRestoredSince(id);
+    public bool IsSuperseded(HostFacts host) => host.ClusterId is { } id && IsRestoredSince(id);
 
     /// <inheritdoc cref="Timeline.IsRestoredSince"/>
     public bool IsRestoredSince(string clusterId) => Timelines.Current?.IsRestoredSince(clusterId) == true;
@@ -294,7 +294,7 @@ internal sealed partial record ClusterFacts
     /// Checks whether a member has bootstrapped again without its data, and waits for a quorum. Its database is that of a new member,
     /// although another member's database shows that it has served clients.
     /// </summary>
-    public bool HasStartedEmpty(InspectedHost host)
+    public bool HasStartedEmpty(HostFacts host)
     {
         bool isNew = host is { IsDamaged: false, Position: { Revision: <= KnownRevision.Empty } position }
             && position.Index <= (ulong)Topology.Members.Count;
@@ -308,7 +308,7 @@ internal sealed partial record ClusterFacts
 
         return isNew && !HasQuorum && Members.Any(other => other.Position?.Revision > KnownRevision.Empty && HasSeenItServe(other));
 
-        bool HasSeenItServe(InspectedHost other)
+        bool HasSeenItServe(HostFacts other)
             => other.StoredMembers?.Current.Any(entry => entry.Id == host.MemberId && entry.ClientUrls.Count > 0) == true;
     }
 
@@ -349,7 +349,7 @@ internal sealed partial record ClusterFacts
         .Select(host => check(host!.HostName, Topology, host.Member, host.Etcd)).FirstOrDefault(refusal => refusal is not null);
 
     // Only the host's own record shows that its data is from after a break. A member that was down may have the data from before it.
-    private Timeline? TimelineOf(InspectedHost host)
+    private Timeline? TimelineOf(HostFacts host)
     {
         Timeline? recorded = host.Records.FirstOrDefault(record => record.ClusterId == host.ClusterId)?.Timeline;
         Timeline? known = Timelines.Current?.Lineage.FirstOrDefault(timeline => timeline.ClusterId == host.ClusterId);
@@ -376,7 +376,7 @@ internal sealed partial record ClusterFacts
     private bool IsInTopology(EtcdSnapshotMember stored)
         => Topology.Members.Any(member => member.Name == stored.Name || stored.PeerUrls.Contains(member.PeerUrl(Topology)));
 
-    private HostContent ContentOf(InspectedHost? host) => host switch
+    private HostContent ContentOf(HostFacts? host) => host switch
     {
         null or { ClusterId: null, Etcd.ReadFailure: not null } => HostContent.Unreachable,
         { ClusterId: null } => HostContent.NoData,

@@ -17,7 +17,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// </summary>
 /// <param name="Hosts">The hosts that could be inspected. <see cref="HostErrors"/> has the reason for each of the others.</param>
 internal sealed partial record ClusterFacts(
-    EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
+    EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<HostFacts> Hosts, DateTimeOffset Now)
 {
     // Every rule asks for the role of every host many times. A field would not work, because a copy made with "with" would keep its value.
     private static readonly ConditionalWeakTable<ClusterFacts, Conclusions> Cache = [];
@@ -82,17 +82,17 @@ internal sealed partial record ClusterFacts(
     /// <summary>Whether the initial-cluster-token is known. A generated token is recorded only in the staging folder.</summary>
     public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.IsTokenGenerated);
 
-    public IEnumerable<InspectedHost> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
+    public IEnumerable<HostFacts> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
 
     /// <summary>
     /// The hosts that each have a cluster of their own, as after a restore by hand without <c>--initial-cluster</c>. Without any flags, all
     /// hosts get the same member ID and cluster ID. With only the host's own name and URL, each host gets another cluster ID.
     /// </summary>
-    public IReadOnlyList<InspectedHost> SeparateClusters
+    public IReadOnlyList<HostFacts> SeparateClusters
     {
         get
         {
-            InspectedHost[] others = [.. Hosts.Where(h => h.IsInstalled && RoleOf(h) == HostRole.Leftover)];
+            HostFacts[] others = [.. Hosts.Where(h => h.IsInstalled && RoleOf(h) == HostRole.Leftover)];
             bool haveSameIds = others.DistinctBy(h => h.Etcd.DataIds).Count() == 1;
             bool haveOwnClusterIds = others.DistinctBy(h => h.ClusterId).Count() == Topology.Members.Count;
             return others.Length > 1 && (haveSameIds || haveOwnClusterIds) ? others : [];
@@ -100,7 +100,7 @@ internal sealed partial record ClusterFacts(
     }
 
     /// <summary>The hosts that have no etcd data, or whose data belongs to no current member of the cluster.</summary>
-    public IEnumerable<InspectedHost> WithoutData => Hosts.Where(h => RoleOf(h) switch
+    public IEnumerable<HostFacts> WithoutData => Hosts.Where(h => RoleOf(h) switch
     {
         HostRole.Member => MemberList?.All(entry => entry.Id != h.MemberId) == true,
         HostRole role => role is HostRole.Empty or HostRole.Leftover,
@@ -116,14 +116,14 @@ internal sealed partial record ClusterFacts(
 
     private Conclusions Cached => Cache.GetValue(this, facts => new(facts.FindIdentity()));
 
-    public InspectedHost? HostOf(EtcdMember member) => Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
+    public HostFacts? HostOf(EtcdMember member) => Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
 
     /// <inheritdoc cref="MostHosts.Say" path="/summary"/>
-    public HostClaim<InspectedHost, T>? Claim<T>(IEnumerable<InspectedHost> hosts, Func<InspectedHost, T> valueOf)
+    public HostClaim<HostFacts, T>? Claim<T>(IEnumerable<HostFacts> hosts, Func<HostFacts, T> valueOf)
         => MostHosts.Say(hosts, valueOf, Topology.Members.Count);
 
     /// <summary>Returns the most common readable record of an unfinished operation; null if no host has one.</summary>
-    public T? MostRecorded<T>(IEnumerable<InspectedHost> hosts)
+    public T? MostRecorded<T>(IEnumerable<HostFacts> hosts)
         where T : OperationRecord
         => MostHosts.Say(hosts.SelectMany(h => h.Operations).OfType<T>(), record => record.ToJson(), Topology.Members.Count)?.Hosts[0];
 
@@ -138,13 +138,13 @@ internal sealed partial record ClusterFacts(
         => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)))
             ?? (MemberList is [{ HasDefaultUrl: true } alone] && alone.Name == member.Name ? alone : null);
 
-    public Ownership OwnerOf(InspectedHost host)
+    public Ownership OwnerOf(HostFacts host)
     {
         // A host that was unreachable lacks the records that were written meanwhile, but the other hosts have them.
         bool isRecorded = host.ClusterId is not null && Hosts.Any(RecordsHostAsOurs);
         return isRecorded ? Ownership.Ours : Identity.Owns(host.Identity);
 
-        bool RecordsHostAsOurs(InspectedHost other)
+        bool RecordsHostAsOurs(HostFacts other)
             => other.Records.Any(record => record.ClusterId == host.ClusterId && record.Uid == Identity.Uid)
                 && (other.ClusterId == host.ClusterId || host.Identity.Uid is null);
     }
@@ -165,15 +165,15 @@ internal sealed partial record ClusterFacts(
     }
 
     /// <summary>Checks whether a host has data of this cluster, whether current or from before a restore.</summary>
-    public bool HasOwnData(InspectedHost host)
+    public bool HasOwnData(HostFacts host)
         => RoleOf(host) == HostRole.Member || (host.ClusterId is not null && OwnerOf(host) == Ownership.Ours);
 
-    public HostRole RoleOf(InspectedHost host) => Cached.Roles.GetOrAdd(host, static (host, facts) => facts.FindRole(host), this);
+    public HostRole RoleOf(HostFacts host) => Cached.Roles.GetOrAdd(host, static (host, facts) => facts.FindRole(host), this);
 
     /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
-    public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
+    public bool? TrustsStagedCa(HostFacts host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
-    private HostRole FindRole(InspectedHost host)
+    private HostRole FindRole(HostFacts host)
     {
         Ownership owner = OwnerOf(host);
         if (host.ClusterId is { } id)
@@ -207,7 +207,7 @@ internal sealed partial record ClusterFacts(
     }
 
     // A host without data can disturb this cluster if it has the cluster's CA, unless its records show that it belongs to another one.
-    private bool CouldJoin(InspectedHost host)
+    private bool CouldJoin(HostFacts host)
         => TrustsStagedCa(host) == true && (Identity.Uid is null || host.Records.All(record => record.Uid == Identity.Uid));
 
     private ClusterIdentity FindIdentity()
@@ -230,7 +230,7 @@ internal sealed partial record ClusterFacts(
         };
     }
 
-    private bool IsOfThisBuild(InspectedHost host)
+    private bool IsOfThisBuild(HostFacts host)
     {
         if (host.ClusterId is not { } id)
         {
@@ -247,7 +247,7 @@ internal sealed partial record ClusterFacts(
     }
 
     // After a membership change, the cluster ID can no longer be computed from the topology, but the token still identifies the cluster.
-    private bool HasToken(InspectedHost host)
+    private bool HasToken(HostFacts host)
     {
         if (host.Etcd.Settings is not EtcdCommandLine settings
             || settings[MemberArguments.InitialClusterToken] != Topology.InitialClusterToken)
@@ -272,6 +272,6 @@ internal sealed partial record ClusterFacts(
 
         public IReadOnlyList<DataCopy>? Copies { get; set; }
 
-        public ConcurrentDictionary<InspectedHost, HostRole> Roles { get; } = new(ReferenceEqualityComparer.Instance);
+        public ConcurrentDictionary<HostFacts, HostRole> Roles { get; } = new(ReferenceEqualityComparer.Instance);
     }
 }

@@ -30,7 +30,7 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     public DateTimeOffset IntervenedAt { get; init; }
 
     /// <summary>Null if the host could not be inspected.</summary>
-    public HostApiServer? ApiServer { get; init; }
+    public ApiServerFacts? ApiServer { get; init; }
 
     /// <summary>Null if the API server was not queried, because the host has none, or because its members are not healthy.</summary>
     public ApiServerAnswers? Answers { get; init; }

@@ -67,7 +67,7 @@ internal static class FreshnessRule
 
     private static string? NewerClusterId(ClusterFacts facts)
     {
-        IGrouping<string?, InspectedHost>? newer = facts.Hosts
+        IGrouping<string?, HostFacts>? newer = facts.Hosts
             .Where(h => h.IsInstalled && facts.RoleOf(h) == HostRole.Leftover)
             .GroupBy(h => h.ClusterId).MaxBy(group => (group.Key == facts.RunningClusterId, group.Count()));
         if (newer is null)
@@ -119,7 +119,7 @@ internal static class FreshnessRule
                where names.Length > 0
                select $"{host.Member} has newer certificates ({string.Join(", ", names)})";
 
-        bool IsNewer(InspectedHost host, string name)
+        bool IsNewer(HostFacts host, string name)
         {
             if (!host.Certificates.TryGetValue(name, out PlacedCertificate? placed)
                 || !facts.Staged.Leaves.TryGetValue((host.Member.Name, name), out PlacedCertificate? staged)
@@ -201,7 +201,7 @@ internal static class FreshnessRule
     private static EtcdClusterException? OfVersion(ClusterFacts facts, ChangeRequest request)
     {
         // A repair discards the member's data, so it is no downgrade.
-        InspectedHost[] hosts = [.. facts.Members.Where(h => request.Operation is not RepairMember || !request.IsTarget(h.Member))];
+        HostFacts[] hosts = [.. facts.Members.Where(h => request.Operation is not RepairMember || !request.IsTarget(h.Member))];
         if (request.Operation is not (Install or AddMember or RepairMember or ChangeMember or Restore or Migrate)
             || Versions(facts, hosts) is not var (running, desired))
         {
@@ -230,7 +230,7 @@ internal static class FreshnessRule
     }
 
     // Returns the newest etcd version on the hosts and the topology's version; null if they cannot be compared.
-    private static (Version Running, Version Desired)? Versions(ClusterFacts facts, IEnumerable<InspectedHost> hosts)
+    private static (Version Running, Version Desired)? Versions(ClusterFacts facts, IEnumerable<HostFacts> hosts)
     {
         if (!facts.IsBootstrapped || UnfinishedRule.IsUpgrading(facts))
         {

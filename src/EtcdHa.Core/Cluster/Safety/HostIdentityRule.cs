@@ -9,14 +9,14 @@ internal static class HostIdentityRule
         => facts.Hosts.Where(h => request.IsTarget(h.Member)).Select(h => OfTarget(facts, request.Operation, h))
             .FirstOrDefault(refusal => refusal is not null);
 
-    public static EtcdHostException? OfForeignHost(ClusterFacts facts, InspectedHost host) => facts.RoleOf(host) == HostRole.Foreign
+    public static EtcdHostException? OfForeignHost(ClusterFacts facts, HostFacts host) => facts.RoleOf(host) == HostRole.Foreign
         ? new EtcdHostException(EtcdError.HostBelongsToOtherCluster, host.HostName, host.Member.Name, Describe(host))
         {
             Subject = host.Member,
         }
         : null;
 
-    private static EtcdHostException? OfTarget(ClusterFacts facts, ClusterOperation operation, InspectedHost host)
+    private static EtcdHostException? OfTarget(ClusterFacts facts, ClusterOperation operation, HostFacts host)
         => facts.RoleOf(host) switch
         {
             // A removal or a repair is needed to take the member out of this cluster's member list. Neither may connect to the foreign
@@ -29,14 +29,14 @@ internal static class HostIdentityRule
             _ => null,
         };
 
-    private static bool IsOtherMember(ClusterFacts facts, InspectedHost host) => facts.EntryAt(host.Member) is { } counted
+    private static bool IsOtherMember(ClusterFacts facts, HostFacts host) => facts.EntryAt(host.Member) is { } counted
         ? counted.Id != host.MemberId && facts.MemberList!.Any(entry => entry.Id == host.MemberId)
         : facts.Topology.Members.Any(other => other.Name != host.Member.Name && other.Name == host.Etcd.Settings?["name"]);
 
-    private static EtcdHostException Mismatch(ClusterFacts facts, InspectedHost host)
+    private static EtcdHostException Mismatch(ClusterFacts facts, HostFacts host)
         => new(EtcdError.HostIdentityMismatch, host.HostName, host.Member.Name, Describe(host), facts.Refresh) { Subject = host.Member };
 
     /// <summary>Describes the etcd member that is installed on a host.</summary>
-    public static string Describe(InspectedHost host) => $"member {host.Etcd.Settings?["name"] ?? host.MemberId ?? "default"}"
+    public static string Describe(HostFacts host) => $"member {host.Etcd.Settings?["name"] ?? host.MemberId ?? "default"}"
         + (host.ClusterId is null ? "" : $" (member ID {host.MemberId}, cluster ID {host.ClusterId})");
 }

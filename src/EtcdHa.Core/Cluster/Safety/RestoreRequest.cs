@@ -103,29 +103,29 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     /// </summary>
     public EtcdHaException? DataRefusal(ClusterFacts facts)
     {
-        InspectedHost? survivor = facts.Hosts.FirstOrDefault(host => host.Member.Name == Survivor);
+        HostFacts? survivor = facts.Hosts.FirstOrDefault(host => host.Member.Name == Survivor);
         if (survivor is { ClusterId: null } && !(survivor.Restore is { HasFile: true } kept && kept.SourceId == Survivor))
         {
             return new EtcdClusterException(EtcdError.SurvivorDataMissing, Survivor) { Subject = survivor.Member };
         }
 
         EtcdSnapshot? snapshot = SnapshotIn(facts);
-        InspectedHost[] pending = Pending(facts);
+        HostFacts[] pending = Pending(facts);
         long? size = snapshot?.DatabaseSize ?? (pending.Contains(survivor) ? UsedBytes(facts, survivor!) : null);
         return VersionRefusal(facts.Topology, snapshot)
             ?? pending.Select(host => HostRefusal(facts.Topology, host, size ?? 0)).FirstOrDefault(refusal => refusal is not null);
     }
 
     /// <summary>Returns the hosts whose data the restore replaces. An interrupted restore of the same source has done the others.</summary>
-    public InspectedHost[] Pending(ClusterFacts facts)
+    public HostFacts[] Pending(ClusterFacts facts)
     {
-        InspectedHost[] hosts = [.. RestoredMembers(facts.Topology).Where(IsTarget).Select(facts.HostOf).OfType<InspectedHost>()];
+        HostFacts[] hosts = [.. RestoredMembers(facts.Topology).Where(IsTarget).Select(facts.HostOf).OfType<HostFacts>()];
         string? source = Survivor ?? SnapshotIn(facts)?.Sha256;
         RestoreRecord? resumed = hosts.Select(host => host.Restore).OfType<RestoreRecord>()
             .FirstOrDefault(record => source is null ? record.IsOfSnapshot : record.SourceId == source);
 
         // All members are pending until the survivor is restored, because its data can still change.
-        InspectedHost[] old = [.. hosts.Where(host => !host.IsRestoredBy(resumed))];
+        HostFacts[] old = [.. hosts.Where(host => !host.IsRestoredBy(resumed))];
         return old.Any(host => host.Member.Name == Survivor) ? hosts : old;
     }
 
@@ -144,7 +144,7 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
             ?? (RollsBack || onlyFinishes ? null : RestoreRule.Refusal(facts.Topology, hasQuorum, RestoreRule.Intact(facts))?.Message);
     }
 
-    private static long? UsedBytes(ClusterFacts facts, InspectedHost host)
+    private static long? UsedBytes(ClusterFacts facts, HostFacts host)
         => host.UsedBytes ?? facts.View.Find(host.Member)?.Health?.DbSize;
 
     /// <summary>Returns an error if the topology's etcd is too old to read the snapshot.</summary>
@@ -158,7 +158,7 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     }
 
     // A stacked node is checked by NodeRefusal, and by kubeadm.
-    private static EtcdHostException? InPlaceRefusal(EtcdTopology topology, InspectedHost host)
+    private static EtcdHostException? InPlaceRefusal(EtcdTopology topology, HostFacts host)
     {
         if (topology.ManagedBy != EtcdManager.EtcdHa || !RestoreRule.IsInPlace(topology))
         {
@@ -181,7 +181,7 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
 
     private EtcdSnapshot? SnapshotIn(ClusterFacts facts) => facts.Snapshots.FirstOrDefault(s => s.Content.Path == SnapshotPath)?.Content;
 
-    private EtcdHaException? HostRefusal(EtcdTopology topology, InspectedHost host, long size)
+    private EtcdHaException? HostRefusal(EtcdTopology topology, HostFacts host, long size)
     {
         // The restore keeps a higher quota in the member's manifest. A manifest that it has moved away has passed this check.
         long quota = EtcdQuota.Of(topology, host.Member);
@@ -200,7 +200,7 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     }
 
     // Checks what is known about the restore tool without running it.
-    private EtcdHostException? ToolRefusal(EtcdTopology topology, InspectedHost host)
+    private EtcdHostException? ToolRefusal(EtcdTopology topology, HostFacts host)
     {
         if (host.Kubelet is { } kubelet && EtcdTools.Refusal(kubelet, EtcdImage.For(topology), host.HostName, host.Member) is { } refusal)
         {

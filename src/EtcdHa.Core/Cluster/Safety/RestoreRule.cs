@@ -15,13 +15,13 @@ internal static class RestoreRule
     /// <remarks>
     /// Data that an unfinished restore has put in place counts only after that restore has installed the member.
     /// </remarks>
-    public static InspectedHost[] Recoverable(EtcdTopology topology, IEnumerable<InspectedHost> hosts)
+    public static HostFacts[] Recoverable(EtcdTopology topology, IEnumerable<HostFacts> hosts)
     {
         return hosts.Where(CanStart).GroupBy(host => host.ClusterId)
             .FirstOrDefault(group => QuorumRule.IsMajority(group.DistinctBy(host => host.Etcd.DataIds).Count(), topology.Members.Count))
             ?.ToArray() ?? [];
 
-        bool CanStart(InspectedHost host)
+        bool CanStart(HostFacts host)
         {
             if (host.ClusterId is null)
             {
@@ -35,7 +35,7 @@ internal static class RestoreRule
     }
 
     /// <summary>Returns the cluster's hosts on whose data etcd does not panic.</summary>
-    public static IEnumerable<InspectedHost> Intact(ClusterFacts facts) => facts.OwnHosts.Where(host => !host.IsDamaged);
+    public static IEnumerable<HostFacts> Intact(ClusterFacts facts) => facts.OwnHosts.Where(host => !host.IsDamaged);
 
     /// <summary>Checks whether the cluster has no quorum although a majority has intact data. A restore then needs -Rollback.</summary>
     public static bool HasIntactMajority(ClusterFacts facts)
@@ -44,14 +44,14 @@ internal static class RestoreRule
     /// <summary>Returns an error if the cluster has a quorum, or could regain it without a restore; otherwise null.</summary>
     /// <param name="intact">The hosts whose data the restore would replace, except those on whose data etcd panics.</param>
     /// <param name="voters">The number of voters that a survivor's data lists; 0 if it is unknown.</param>
-    public static EtcdClusterException? Refusal(EtcdTopology topology, bool hasQuorum, IEnumerable<InspectedHost> intact, int voters = 0)
+    public static EtcdClusterException? Refusal(EtcdTopology topology, bool hasQuorum, IEnumerable<HostFacts> intact, int voters = 0)
     {
         if (hasQuorum)
         {
             return new(EtcdError.ClusterHasQuorum, topology) { Subject = topology };
         }
 
-        InspectedHost[] recoverable = Recoverable(topology, intact);
+        HostFacts[] recoverable = Recoverable(topology, intact);
         return QuorumRule.IsMajority(recoverable.Length, Math.Max(topology.Members.Count, voters))
             ? new(EtcdError.QuorumRecoverable, string.Join(", ", recoverable.Select(host => host.Member))) { Subject = topology }
             : null;

@@ -11,7 +11,7 @@ internal static class UnfinishedRule
     /// <summary>Checks for an unfinished restore without which the cluster cannot reach a quorum.</summary>
     public static bool IsRestoring(ClusterFacts facts)
     {
-        InspectedHost[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.RoleOf(h) != HostRole.Foreign)];
+        HostFacts[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.RoleOf(h) != HostRole.Foreign)];
         if (marked.Length == 0 || facts.RunningClusterId is not null
             || marked.All(h => h is { Restore.HasStarted: true, IsInstalled: true }))
         {
@@ -27,9 +27,9 @@ internal static class UnfinishedRule
     /// Returns the hosts that still have the working files of a finished restore, which hold a full copy of the data. A restore is finished
     /// if the cluster has a quorum and all such hosts are installed.
     /// </summary>
-    public static IReadOnlyList<InspectedHost> WithFinishedRestore(ClusterFacts facts)
+    public static IReadOnlyList<HostFacts> WithFinishedRestore(ClusterFacts facts)
     {
-        InspectedHost[] marked = [.. facts.Members.Where(h => h.Restore is not null)];
+        HostFacts[] marked = [.. facts.Members.Where(h => h.Restore is not null)];
         return facts.RunningClusterId is not null && marked.All(h => h.IsInstalled) ? marked : [];
     }
 
@@ -55,7 +55,7 @@ internal static class UnfinishedRule
         }
 
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
-        bool KeepsOldVersion(InspectedHost host) => !request.IsTarget(host.Member) && host.Version is { } version && version != desired;
+        bool KeepsOldVersion(HostFacts host) => !request.IsTarget(host.Member) && host.Version is { } version && version != desired;
         return IsUpgrading(facts) && !facts.Members.Any(KeepsOldVersion);
     }
 

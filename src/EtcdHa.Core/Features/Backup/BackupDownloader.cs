@@ -57,11 +57,11 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> onDownloaded, CancellationToken cancellationToken)
     {
-        var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
+        var found = new ConcurrentBag<(EtcdMember Member, BackupTimerState Host)>();
         await context.ForEachHostAsync(sources, async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
-            found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
+            found.Add((member, await session.QueryAsync(BackupTimerState.Query(context.Topology, member), token)));
         }, cancellationToken);
 
         // The latest backup does not always have the newest data: a clock may have been wrong, the member may have had no leader, or the

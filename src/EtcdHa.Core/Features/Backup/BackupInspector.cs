@@ -85,7 +85,7 @@ internal sealed class BackupInspector(ClusterContext context)
         {
             string caPath = member.PathOf(context.Topology, KubeadmCertificates.CaCertificateFile);
             HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
-            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);
+            HostQuery<IReadOnlyDictionary<string, string>> texts = InstallFacts.TextsOf([MemberSteps.ManifestPath, caPath]);
             HostAnswer answer = await session.QueryAsync(
                 [texts, KubeletFacts.Query, ClusterRecord.Query, ScheduledBackup.Query, DataDirectoryState.Query(context.Topology, member)],
                 token);

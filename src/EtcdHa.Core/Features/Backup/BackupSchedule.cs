@@ -31,7 +31,7 @@ internal sealed class BackupSchedule(ClusterContext context)
             try
             {
                 HostSession session = await hosts.OpenUnlessSilentAsync(member, limit.Token);
-                return Row(member, await session.QueryAsync(ScheduledBackups.Query(topology, member), limit.Token), now);
+                return Row(member, await session.QueryAsync(BackupTimerState.Query(topology, member), limit.Token), now);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
@@ -148,9 +148,9 @@ internal sealed class BackupSchedule(ClusterContext context)
             return current;
         }
 
-        ScheduledBackups?[] found = await Task.WhenAll(
-            members.Select(m => context.Hosts.QueryIfReachableAsync(m, ScheduledBackups.Query(current, m), cancellationToken)));
-        var claim = MostHosts.Say(found.OfType<ScheduledBackups>(), host => host.IsEnabled ? host.Settings : null, current.Members.Count);
+        BackupTimerState?[] found = await Task.WhenAll(
+            members.Select(m => context.Hosts.QueryIfReachableAsync(m, BackupTimerState.Query(current, m), cancellationToken)));
+        var claim = MostHosts.Say(found.OfType<BackupTimerState>(), host => host.IsEnabled ? host.Settings : null, current.Members.Count);
         if (claim is { IsMajority: true, Value: { Copy: null } schedule })
         {
             return Record(current, schedule);
@@ -252,7 +252,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     // A backup dated more than an hour ahead was taken with a wrong clock. It counts as the latest only if the host has no other.
-    private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
+    private static EtcdBackupScheduleHost Row(EtcdMember member, BackupTimerState found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = found switch
         {

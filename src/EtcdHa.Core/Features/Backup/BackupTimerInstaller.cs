@@ -14,7 +14,7 @@ internal static class BackupTimerInstaller
     public static HostQuery<IReadOnlyList<StepChange>> Query(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
         IReadOnlyList<HostStep> steps = BackupUnits.Steps(topology, member, schedule);
-        HostQuery<ScheduledBackups> backups = ScheduledBackups.Query(topology, member);
+        HostQuery<BackupTimerState> backups = BackupTimerState.Query(topology, member);
         return new("", answer => Decide(StepComparer.Compare(steps, answer.State), answer.Of(backups)))
         {
             Steps = steps,
@@ -45,7 +45,7 @@ internal static class BackupTimerInstaller
             => (await session.ChangeAsync("start the timer", BackupUnits.Enable, EnableTimeout, cancellationToken)).ThrowIfFailed();
     }
 
-    private static IReadOnlyList<StepChange> Decide(IReadOnlyList<StepChange> files, ScheduledBackups found)
+    private static IReadOnlyList<StepChange> Decide(IReadOnlyList<StepChange> files, BackupTimerState found)
     {
         bool areFilesOutdated = files.Any(c => c.Change != EtcdChange.Unchanged);
         string reason = found switch

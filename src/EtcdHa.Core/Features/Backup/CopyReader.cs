@@ -21,7 +21,7 @@ internal static class CopyReader
     {
         UnusableFiles =
         [
-            .. files.Where(SnapshotFiles.HasSnapshotName).Concat(new StagingFolder(facts.Staged.Path).Snapshots.List()).Distinct()
+            .. files.Where(SnapshotSearch.HasSnapshotName).Concat(new StagingFolder(facts.Staged.Path).Snapshots.List()).Distinct()
                 .Except(facts.Snapshots.Select(saved => saved.Content.Path)).Select(path => new UnusableFile(path, NotRead)),
         ],
     };
@@ -36,13 +36,13 @@ internal static class CopyReader
         IEnumerable<string> undo = new StagingFolder(facts.Staged.Path).Snapshots.WithoutBreak().Take(readsUndo ? 1 : 0);
 
         // Neither order is reliable alone: a copied file has a new time, and a file of another cluster can have any revision.
-        IEnumerable<string> newest = files.OrderByDescending(SnapshotFiles.RevisionOf).Take(2)
+        IEnumerable<string> newest = files.OrderByDescending(SnapshotSearch.RevisionOf).Take(2)
             .Union(files.OrderByDescending(File.GetLastWriteTimeUtc));
         foreach (string path in undo.Concat(newest).Except(facts.Snapshots.Select(saved => saved.Content.Path)))
         {
             if (usable.Count < MaxFiles)
             {
-                usable.AddRange(SnapshotFiles.Read([path], unusable.Add, cancellationToken));
+                usable.AddRange(SnapshotSearch.Read([path], unusable.Add, cancellationToken));
             }
         }
 
@@ -55,7 +55,7 @@ internal static class CopyReader
     {
         return facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(ReadAsync)) };
 
-        async Task<InspectedHost> ReadAsync(InspectedHost host)
+        async Task<HostFacts> ReadAsync(HostFacts host)
         {
             List<OtherDatabase> read = [];
             foreach (OtherDatabase database in host.OtherDatabases.Where(isWanted).Take(MaxDatabases))

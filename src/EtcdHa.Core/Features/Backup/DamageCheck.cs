@@ -39,7 +39,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         };
     }
 
-    private async Task<InspectedHost> VerifyAsync(InspectedHost host, CancellationToken cancellationToken)
+    private async Task<HostFacts> VerifyAsync(HostFacts host, CancellationToken cancellationToken)
     {
         bool isNeeded = !facts.HasQuorum || facts.NeedsRollback;
         bool isDown = host.IsDamaged || (!host.Etcd.IsRunning && facts.Causes.Stopping(host.Member) is null);
@@ -62,7 +62,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
     }
 
     private async Task<VerifiedDatabase?> VerifyAsync(
-        InspectedHost host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
+        HostFacts host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
     {
         RemoteFile file = await RemoteFile.OpenAsync(await hosts.OpenAsync(host.Member, cancellationToken), path, cancellationToken);
         string? damage = await HostDatabase.DamageAsync(file, cancellationToken);

@@ -25,14 +25,14 @@ internal sealed class ApiServerHost(
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan KubeletRestartTimeout = TimeSpan.FromSeconds(60);
 
-    private HostApiServer? _found;
+    private ApiServerFacts? _found;
 
     public HostSession Session => session;
 
     public string HostName => session.HostName;
 
     /// <summary>The result of the last <see cref="InspectAsync"/>.</summary>
-    public HostApiServer Found
+    public ApiServerFacts Found
     {
         get => _found ?? throw new InvalidOperationException($"{HostName} has not been inspected.");
         set => _found = value;
@@ -47,12 +47,12 @@ internal sealed class ApiServerHost(
         {
             if (Found.Manifest is null)
             {
-                return $"the API server is not a static pod in {HostApiServer.Path}";
+                return $"the API server is not a static pod in {ApiServerFacts.Path}";
             }
 
             if (Found.File.Kind != PathKind.File || RestartedPod.Annotate(Found.Text, clock.GetUtcNow()) is null)
             {
-                return $"{HostApiServer.Path} is not a regular file in kubeadm's format";
+                return $"{ApiServerFacts.Path} is not a regular file in kubeadm's format";
             }
 
             return Found.IsKubeletRunning ? null : "the kubelet is not running";
@@ -60,7 +60,7 @@ internal sealed class ApiServerHost(
     }
 
     public async Task InspectAsync(CancellationToken cancellationToken)
-        => Found = await session.QueryAsync(HostApiServer.Query, cancellationToken);
+        => Found = await session.QueryAsync(ApiServerFacts.Query, cancellationToken);
 
     /// <summary>Returns null if the host has no manifest, or lacks the file that the manifest names.</summary>
     public async Task<EncryptionConfiguration?> ReadEncryptionAsync(IReadOnlyList<string> types, CancellationToken cancellationToken)
@@ -131,7 +131,7 @@ internal sealed class ApiServerHost(
     public async Task<EtcdStepResult[]> ReplaceManifestAsync(string old, string text, bool keepsCopy, CancellationToken cancellationToken)
     {
         string outside = UnixPath.Parent(EtcdTopology.DefaultManifestDirectory);
-        var step = new FileStep(HostApiServer.Path, Encoding.UTF8.GetBytes(text), Found.File.Owner, Found.File.Mode, outside);
+        var step = new FileStep(ApiServerFacts.Path, Encoding.UTF8.GetBytes(text), Found.File.Owner, Found.File.Mode, outside);
         HostState state = await session.ObserveAsync([step], cancellationToken);
         string sha256 = Sha256Sum.Of(Encoding.UTF8.GetBytes(old));
         if (state.Paths[step.Path].Sha256 != sha256)
@@ -164,7 +164,7 @@ internal sealed class ApiServerHost(
         {
             try
             {
-                HostApiServer now = await session.QueryAsync(HostApiServer.Query, cancellationToken);
+                ApiServerFacts now = await session.QueryAsync(ApiServerFacts.Query, cancellationToken);
                 if (now.Processes.Count > 0)
                 {
                     seenAt = clock.GetTimestamp();
@@ -187,7 +187,7 @@ internal sealed class ApiServerHost(
         return why;
     }
 
-    private static string? ProcessProblem(HostApiServer now, IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old)
+    private static string? ProcessProblem(ApiServerFacts now, IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old)
     {
         if (now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt))))
         {

@@ -33,7 +33,7 @@ internal sealed class ApiServerUpdate(
 
     private bool IsPlainRestart => Restarts && !IsDue;
 
-    private HostApiServer Found => server.Found;
+    private ApiServerFacts Found => server.Found;
 
     /// <summary>Whether the etcd endpoints in the API server's manifest differ from the members' client URLs.</summary>
     public bool IsDue => _desired != Found.Text;
@@ -66,7 +66,7 @@ internal sealed class ApiServerUpdate(
         else
         {
             string? edited = Found.File.Kind == PathKind.File ? Found.Manifest!.With(endpoints, ClientFiles) : null;
-            _desired = edited ?? throw Refused(EtcdError.ApiServerManifestUnsupported, HostApiServer.Path, string.Join(',', endpoints));
+            _desired = edited ?? throw Refused(EtcdError.ApiServerManifestUnsupported, ApiServerFacts.Path, string.Join(',', endpoints));
         }
 
         if (IsPlainRestart)
@@ -166,7 +166,7 @@ internal sealed class ApiServerUpdate(
         {
             try
             {
-                IReadOnlyList<ApiServerProcess> failed = (await Session.QueryAsync(HostApiServer.Query, cancellationToken)).Processes;
+                IReadOnlyList<ApiServerProcess> failed = (await Session.QueryAsync(ApiServerFacts.Query, cancellationToken)).Processes;
                 await server.ReplaceManifestAsync(_desired, Found.Text, keepsCopy: true, cancellationToken);
                 string? still = await server.WaitAsync(Found.Manifest!.Servers, failed, cancellationToken);
                 why += ". The old manifest was restored, and the API server "

@@ -27,13 +27,13 @@ internal static class ControlPlaneInspector
     /// different endpoints than its manifest, the process's endpoints are compared too.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>.</exception>
-    public static async Task<(HostApiServer Server, IReadOnlyList<EtcdExternalEndpoint> Rows)> InspectApiServerAsync(
+    public static async Task<(ApiServerFacts Server, IReadOnlyList<EtcdExternalEndpoint> Rows)> InspectApiServerAsync(
         HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
     {
-        HostApiServer server = await session.QueryAsync(HostApiServer.Query, cancellationToken);
+        ApiServerFacts server = await session.QueryAsync(ApiServerFacts.Query, cancellationToken);
         if (server.Manifest is not { Servers: var servers })
         {
-            throw new EtcdHostException(EtcdError.ApiServerNotFound, session.HostName, HostApiServer.Path) { Subject = session.HostName };
+            throw new EtcdHostException(EtcdError.ApiServerNotFound, session.HostName, ApiServerFacts.Path) { Subject = session.HostName };
         }
 
         IReadOnlyList<string>[] running = [.. server.Processes.Select(p => p.Servers).Where(s => !s.SequenceEqual(servers))];

@@ -42,7 +42,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
                     .. On(
                         _ => true,
                         $"write the missing or invalid etcd client certificate files in {Topology.ControlPlaneCertificatesDirectory}"),
-                    .. On(server => server.IsDue, $"set --etcd-servers in {HostApiServer.Path}"),
+                    .. On(server => server.IsDue, $"set --etcd-servers in {ApiServerFacts.Path}"),
                     .. On(server => server.Restarts, "restart the API server"),
                 ],
                 Apply = token => rollout.RunAsync(servers, s => s.Restarts, s => UpdateAsync(s, state.Servers[s], token), token),

@@ -26,7 +26,7 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
         {
             _desired = found.Text;
         }
-        else if ((await session.QueryAsync(HostApiServer.Query, cancellationToken)).Manifest is { } manifest)
+        else if ((await session.QueryAsync(ApiServerFacts.Query, cancellationToken)).Manifest is { } manifest)
         {
             _desired = found.WithEndpoints(topology.ClientUrls(), manifest);
         }

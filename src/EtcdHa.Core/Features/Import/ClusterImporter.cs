@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Import;
 /// <summary>An entry of the member list, with its host.</summary>
 /// <param name="Via">The member whose SSH settings should reach the host.</param>
 /// <param name="Host">Null if the host is down, or no longer has the member.</param>
-internal sealed record FoundMember(EtcdClusterMember Entry, EtcdMember Via, ObservedHost? Host)
+internal sealed record FoundMember(EtcdClusterMember Entry, EtcdMember Via, SurveyedHost? Host)
 {
     /// <summary>The address to which the name in the peer URL resolves; null if the URL has an address, or if that is unknown.</summary>
     public string? Address { get; init; }
@@ -21,7 +21,7 @@ internal sealed record FoundMember(EtcdClusterMember Entry, EtcdMember Via, Obse
 /// <summary>The topology of an existing cluster, with the certificates for its staging folder.</summary>
 /// <param name="Hosts">The members' hosts that could be inspected.</param>
 internal sealed record ImportedCluster(
-    EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<Message> Warnings, IReadOnlyList<ObservedHost> Hosts)
+    EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<Message> Warnings, IReadOnlyList<SurveyedHost> Hosts)
 {
     /// <summary>The record for the staging folder, if the old topology was the only evidence of a later timeline; otherwise null.</summary>
     public ClusterRecord? Record { get; init; }
@@ -59,7 +59,7 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
     /// <exception cref="EtcdCertificateException"><c>HostCaKeyNotFound</c>.</exception>
     public async Task<byte[]> ReadCaKeyAsync(ImportedCluster found, CancellationToken cancellationToken)
     {
-        foreach (ObservedHost host in found.Hosts)
+        foreach (SurveyedHost host in found.Hosts)
         {
             HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);
             RemoteOutput output = await session.RunAsync(
@@ -103,7 +103,7 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         return unlisted.Length == 0 ? topology : topology.WithControlPlaneHosts(unlisted);
     }
 
-    protected ImportedCluster Result(EtcdTopology topology, ImportedCertificates found, ObservedHost[] hosts)
+    protected ImportedCluster Result(EtcdTopology topology, ImportedCertificates found, SurveyedHost[] hosts)
     {
         string[] unsupported =
         [
@@ -120,7 +120,7 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
     }
 
     protected async Task<FoundMember[]> FindHostsAsync(
-        IReadOnlyList<EtcdClusterMember> entries, Func<EtcdClusterMember, ObservedHost?> hostOf, CancellationToken cancellationToken)
+        IReadOnlyList<EtcdClusterMember> entries, Func<EtcdClusterMember, SurveyedHost?> hostOf, CancellationToken cancellationToken)
     {
         await Survey.InspectAsync(entries.Where(entry => hostOf(entry) is null).Select(GuessHost), cancellationToken);
 
@@ -142,12 +142,12 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
     }
 
     // etcd's key matters only for a cluster without a record, such as one that was restored by hand.
-    protected async Task<string?[]> KeysAsync(string id, ObservedHost[] hosts, ObservedHost[] queried, CancellationToken cancellationToken)
+    protected async Task<string?[]> KeysAsync(string id, SurveyedHost[] hosts, SurveyedHost[] queried, CancellationToken cancellationToken)
         => hosts.Any(h => h.Records.Any(record => record.ClusterId == id)) ? []
             : [.. (await Survey.QueryRunningAsync(queried, Survey.ReadUidAsync, cancellationToken)).Values.Select(key => key.Uid)];
 
     /// <summary>Checks that a host has the CA's private key, and not just a file with its name.</summary>
-    protected async Task<bool> HasCaKeyAsync(ObservedHost? host, string ca, CancellationToken cancellationToken)
+    protected async Task<bool> HasCaKeyAsync(SurveyedHost? host, string ca, CancellationToken cancellationToken)
     {
         if (host is not { AppliedSettings.HasCaKey: true })
         {
@@ -166,7 +166,7 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
     }
 
     /// <summary>Returns the address of a name, which may resolve only in the hosts' network; null if it has none.</summary>
-    protected async Task<string?> ResolveAsync(string name, ObservedHost on, CancellationToken cancellationToken)
+    protected async Task<string?> ResolveAsync(string name, SurveyedHost on, CancellationToken cancellationToken)
     {
         var query = new HostQuery<string?>(
             $"getent ahosts {PosixShell.Quote(name)} | sed -n '1s/^\\([^ ]*\\).*/address|\\1/p'", answer => answer.Value("address"));

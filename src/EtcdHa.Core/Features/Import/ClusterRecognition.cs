@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>The hosts whose data has one cluster ID.</summary>
 /// <param name="Uid">The UID in the hosts' records or in etcd; null if there is none.</param>
-internal sealed record SurveyedCluster(string Id, string? Uid, IReadOnlyList<ObservedHost> Hosts, bool HasQuorum)
+internal sealed record SurveyedCluster(string Id, string? Uid, IReadOnlyList<SurveyedHost> Hosts, bool HasQuorum)
 {
     public string Name => Uid ?? Id;
 }
@@ -50,18 +50,18 @@ internal static class ClusterRecognition
     }
 
     /// <summary>Returns the cluster that the manifests describe if no host has data; null if no host belongs to the cluster.</summary>
-    public static SurveyedCluster? WithoutData(EtcdTopology stale, ClusterIdentity known, IEnumerable<ObservedHost> hosts)
+    public static SurveyedCluster? WithoutData(EtcdTopology stale, ClusterIdentity known, IEnumerable<SurveyedHost> hosts)
     {
-        ObservedHost? host = hosts.FirstOrDefault(h => HasListedName(h) && IsOwn(h));
+        SurveyedHost? host = hosts.FirstOrDefault(h => HasListedName(h) && IsOwn(h));
         return host is null ? null : new(IdOfManifest(stale, host), known.Uid, [], HasQuorum: false);
 
-        bool IsOwn(ObservedHost h)
+        bool IsOwn(SurveyedHost h)
             => known.Owns(h.Identity) == Ownership.Ours || (h.Records.Count == 0 && known.Cas.Intersect(h.Identity.Cas).Any());
     }
 
-    private static bool HasListedName(ObservedHost host) => (host.Name ?? host.Config?.NodeName) == host.Via.Name;
+    private static bool HasListedName(SurveyedHost host) => (host.Name ?? host.Config?.NodeName) == host.Via.Name;
 
-    private static string IdOfManifest(EtcdTopology stale, ObservedHost host)
+    private static string IdOfManifest(EtcdTopology stale, SurveyedHost host)
     {
         string? token = host.Settings[MemberArguments.InitialClusterToken];
         IEnumerable<string> urls = (host.Settings["initial-cluster"] ?? "").Split(',').Select(entry => entry.Split('=', 2)[^1]);

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>Updates an outdated topology from the hosts of its cluster.</summary>
 internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient etcd) : ClusterImporter(
-    context, new(context, etcd, (session, via, token) => ObservedHost.InspectAsync(session, context.Topology, via, token)))
+    context, new(context, etcd, (session, via, token) => SurveyedHost.InspectAsync(session, context.Topology, via, token)))
 {
     private SurveyedCluster[] _clusters = [];
 
@@ -63,7 +63,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             IsMemberListGuessed = Given.IsMemberListGuessed && !ConfirmsMemberList && !(isFromEtcd && agreed.Count > 1),
             Members = [.. members.Select(m => Member(m, entries))],
         };
-        Dictionary<string, ObservedHost> hosts = members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!);
+        Dictionary<string, SurveyedHost> hosts = members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!);
         (EtcdTopology topology, ImportedCertificates certificates, RefreshQuestion[] declined) = await ConfirmedAsync(stale, found, hosts);
         topology = topology with
         {
@@ -82,7 +82,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
         Warnings.AddRange([.. members.Where(m => m.Host is null).Select(
             m => $"The settings and certificates of member {m.Entry.Name} were not refreshed from its host. Reason: {Describe(m.Via)}.")]);
-        ObservedHost[] own = [.. hosts.Values.OrderBy(h => h.ClusterId is null)];
+        SurveyedHost[] own = [.. hosts.Values.OrderBy(h => h.ClusterId is null)];
         return Result(TopologyRules.Validate(topology).Topology, certificates, own) with
         {
             Record = LaterTimeline(stale, topology, own),
@@ -92,7 +92,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
     // The first pass finds the questions. An answer can raise further ones, which count as declined.
     private async Task<(EtcdTopology Topology, ImportedCertificates Certificates, RefreshQuestion[] Declined)> ConfirmedAsync(
-        EtcdTopology stale, EtcdTopology found, Dictionary<string, ObservedHost> hosts)
+        EtcdTopology stale, EtcdTopology found, Dictionary<string, SurveyedHost> hosts)
     {
         string[] voters = [.. hosts.Where(host => Given.Members.Any(m => m.Address == host.Value.Via.Address)).Select(host => host.Key)];
         var claims = new RefreshClaims(voters, Given.Members.Count, _ => true);
@@ -126,7 +126,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             settings.CheckMembers(found, mayDrop: ConfirmsMemberList);
             var files = new RefreshedCertificates(Context.Staging, hosts, pass, Context.Clock.GetUtcNow());
             string ca = files.Ca() ?? throw NotFound();
-            Dictionary<string, ObservedHost> signed = files.WithoutForged(ca);
+            Dictionary<string, SurveyedHost> signed = files.WithoutForged(ca);
             EtcdTopology refreshed = HostSettings.Apply(settings.WithTokenAndSchedule(found), signed, pass);
             return (refreshed, new(ca, files.Leaves(refreshed, signed)));
         }
@@ -145,9 +145,9 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             return [];
         }
 
-        ObservedHost[] outside =
+        SurveyedHost[] outside =
         [
-            .. unlisted.Select(member => Survey.HostAt(member.Address)).OfType<ObservedHost>().Where(
+            .. unlisted.Select(member => Survey.HostAt(member.Address)).OfType<SurveyedHost>().Where(
                 host => host is { PeerUrl: not null, MemberId: not null } && host.Name == host.Via.Name
                     && known.Owns(host.Identity) != Ownership.Foreign && host.Trusts(witness.Ca) && listed.All(m => m.Host != host)),
         ];
@@ -215,7 +215,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     }
 
     // If the hosts have gone back to a time before the topology's restore, the status must still be able to report that.
-    private ClusterRecord? LaterTimeline(EtcdTopology stale, EtcdTopology refreshed, ObservedHost[] hosts)
+    private ClusterRecord? LaterTimeline(EtcdTopology stale, EtcdTopology refreshed, SurveyedHost[] hosts)
     {
         if (stale is not { ClusterId: { } laterId, ClusterUid: { } uid } || uid != refreshed.ClusterUid || laterId == refreshed.ClusterId)
         {
@@ -261,25 +261,25 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
     // Since the topology was written, a member may have been renamed or moved, and its address reused. So a name alone is no evidence.
     // Any host can claim another member's ID, so the host at a member's address stands only for that member.
-    private ObservedHost? HostByIdentity(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, string id)
+    private SurveyedHost? HostByIdentity(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, string id)
     {
-        ObservedHost[] witnesses = HostsOfCluster(id);
-        ObservedHost[] candidates =
+        SurveyedHost[] witnesses = HostsOfCluster(id);
+        SurveyedHost[] candidates =
             [.. witnesses.Where(h => IsAt(h.Via, entry) || !entries.Any(e => IsAt(h.Via, e))).OrderBy(h => !IsAt(h.Via, entry))];
         return candidates.FirstOrDefault(h => h.MemberId == entry.Id)
             ?? candidates.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
             ?? Survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && IsConfiguredAsEntry(h) && TrustsClusterCa(h));
 
         // During a restore, a host has the cluster's data, but may have no file that names its member.
-        bool IsConfiguredAsEntry(ObservedHost host) => (host.Name ?? host.Config?.NodeName) is { } name
+        bool IsConfiguredAsEntry(SurveyedHost host) => (host.Name ?? host.Config?.NodeName) is { } name
             ? name == entry.Name && (host.ClusterId ?? id) == id
             : host.ClusterId == id;
 
-        bool TrustsClusterCa(ObservedHost host) => witnesses.Any(witness => host.Trusts(witness.Ca));
+        bool TrustsClusterCa(SurveyedHost host) => witnesses.Any(witness => host.Trusts(witness.Ca));
     }
 
     // If no host has data with this cluster ID, returns the hosts without data that still have the expected member's manifest.
-    private ObservedHost[] HostsOfCluster(string id) => Survey.Hosts.Any(h => h.ClusterId == id)
+    private SurveyedHost[] HostsOfCluster(string id) => Survey.Hosts.Any(h => h.ClusterId == id)
         ? [.. Survey.Hosts.Where(h => h.ClusterId == id)]
         : [.. Survey.Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
 
@@ -289,7 +289,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     {
         List<EtcdClusterMember> first = ConfiguredMembers(HostsOfCluster(cluster.Id));
         await FindHostsAsync(first, entry => HostByIdentity(entry, first, cluster.Id), cancellationToken);
-        ObservedHost[] hosts = HostsOfCluster(cluster.Id);
+        SurveyedHost[] hosts = HostsOfCluster(cluster.Id);
         List<EtcdClusterMember> configured = ConfiguredMembers(hosts);
         IReadOnlyDictionary<EtcdMember, IReadOnlyList<EtcdClusterMember>> answers =
             await Survey.QueryRunningAsync(hosts, Survey.ListAsync, cancellationToken);
@@ -327,12 +327,12 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
     // The main source is initial-cluster in kubeadmcfg.yaml, which EtcdHa keeps up to date on every host. A manifest supplies only its own
     // member's name and peer URL, because its list of other members may be outdated.
-    private List<EtcdClusterMember> ConfiguredMembers(ObservedHost[] witnesses)
+    private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
     {
         string stale = Given.InitialCluster();
         string cluster = MostCommon(witnesses.Select(h => h.ConfiguredCluster).OrderBy(text => text == stale)) ?? stale;
         List<EtcdClusterMember> entries = [.. EtcdClusterMember.ListOf(cluster)];
-        foreach (ObservedHost host in witnesses.Where(h => h is { Name: not null, PeerUrl: not null }))
+        foreach (SurveyedHost host in witnesses.Where(h => h is { Name: not null, PeerUrl: not null }))
         {
             int index = entries.FindIndex(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
             entries.RemoveAll(e => e.Name == host.Name || e.PeerUrls[0] == host.PeerUrl);
@@ -344,7 +344,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
     private async Task<SurveyedCluster[]> ClustersAsync(string? knownUid, CancellationToken cancellationToken)
     {
-        IGrouping<string, ObservedHost>[] groups = [.. Survey.Hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!)];
+        IGrouping<string, SurveyedHost>[] groups = [.. Survey.Hosts.Where(h => h.ClusterId is not null).GroupBy(h => h.ClusterId!)];
         EtcdTopology expected = Given with { ClusterUid = SourceCluster ?? knownUid };
         return await Task.WhenAll(groups.Select(async group =>
         {
@@ -362,7 +362,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
     // A refresh never gives the key to another host. It follows a rename, and a move to a host that already has the key.
     private async Task<string?> CaKeyHostAsync(
-        EtcdTopology refreshed, Dictionary<string, ObservedHost> hosts, EtcdTopology? staged, string ca,
+        EtcdTopology refreshed, Dictionary<string, SurveyedHost> hosts, EtcdTopology? staged, string ca,
         CancellationToken cancellationToken)
     {
         EtcdTopology decided = TopologyStore.WithCaKeyHost(Given, staged);
@@ -373,7 +373,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
         EtcdMember? current = refreshed.Members.FirstOrDefault(m => m.Name == holder.Name)
             ?? refreshed.Members.FirstOrDefault(m => m.Address == holder.Address && Given.Members.All(old => old.Name != m.Name));
-        ObservedHost? host = current is null ? null : hosts.GetValueOrDefault(current.Name);
+        SurveyedHost? host = current is null ? null : hosts.GetValueOrDefault(current.Name);
         bool keepsKey = current?.Address == holder.Address
             ? host is not { Ca: not null, AppliedSettings.HasCaKey: false }
             : await HasCaKeyAsync(host, ca, cancellationToken);
@@ -397,7 +397,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     // The member keeps its settings from the outdated topology, where it is found by name, or by address if it was renamed.
     private EtcdMember Member(FoundMember found, IReadOnlyList<EtcdClusterMember> entries)
     {
-        (EtcdClusterMember entry, EtcdMember via, ObservedHost? host) = found;
+        (EtcdClusterMember entry, EtcdMember via, SurveyedHost? host) = found;
         MemberUrl url = UrlOf(entry);
         EtcdMember? old = Given.Members.FirstOrDefault(m => m.Name == entry.Name)
             ?? Given.Members.FirstOrDefault(m => IsAt(m, entry) && entries.All(e => e.Name != m.Name));
@@ -416,7 +416,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     private string? AddressOf(EtcdMember via) => IpLiteral.TryParse(via.Address, out _) ? via.Address
         : Given.Members.FirstOrDefault(m => m.Name == via.Name)?.Address;
 
-    private static string? ListenAddressOf(ObservedHost? host)
+    private static string? ListenAddressOf(SurveyedHost? host)
         => MemberUrl.Parse(host?.Settings["listen-peer-urls"] ?? "") is { Host: not ("0.0.0.0" or "::") } listener ? listener.Host : null;
 
     // A refresh overwrites the staging folder, so files without a UID must share most of their members.

@@ -12,20 +12,20 @@ namespace EtcdHa.Core.Features.Import;
 /// certificate, because the workstation has none that is known to be valid.
 /// </summary>
 /// <param name="context">Its topology supplies the SSH settings.</param>
-/// <param name="inspect">One of the two ways to read an <see cref="ObservedHost"/>.</param>
+/// <param name="inspect">One of the two ways to read a <see cref="SurveyedHost"/>.</param>
 internal sealed class ClusterSurvey(
-    ClusterContext context, IEtcdHealthClient etcd, Func<HostSession, EtcdMember, CancellationToken, Task<ObservedHost>> inspect)
+    ClusterContext context, IEtcdHealthClient etcd, Func<HostSession, EtcdMember, CancellationToken, Task<SurveyedHost>> inspect)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<string, ObservedHost> _hosts = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, SurveyedHost> _hosts = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Exception> _failures = new(StringComparer.Ordinal);
 
-    public ObservedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
+    public SurveyedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
 
     private EtcdTopology Given => context.Topology;
 
-    public ObservedHost? HostAt(string address) => _hosts.GetValueOrDefault(address);
+    public SurveyedHost? HostAt(string address) => _hosts.GetValueOrDefault(address);
 
     public Exception? FailureAt(string address) => _failures.GetValueOrDefault(address);
 
@@ -49,27 +49,27 @@ internal sealed class ClusterSurvey(
         context.Hosts.OpenUnlessSilentAsync,
         cancellationToken);
 
-    public async Task<ObservedHost> InspectAsync(EtcdMember via, CancellationToken cancellationToken)
+    public async Task<SurveyedHost> InspectAsync(EtcdMember via, CancellationToken cancellationToken)
     {
         context.Events.Progress(via, "Inspecting");
-        ObservedHost host = await inspect(await context.Hosts.OpenAsync(via, cancellationToken), via, cancellationToken);
+        SurveyedHost host = await inspect(await context.Hosts.OpenAsync(via, cancellationToken), via, cancellationToken);
         return Add(host);
     }
 
-    public ObservedHost Add(ObservedHost host)
+    public SurveyedHost Add(SurveyedHost host)
     {
         _hosts[host.Via.Address] = host;
         return host;
     }
 
-    public Task<IReadOnlyList<EtcdClusterMember>> ListAsync(ObservedHost host, CancellationToken cancellationToken) => QueryAsync(
+    public Task<IReadOnlyList<EtcdClusterMember>> ListAsync(SurveyedHost host, CancellationToken cancellationToken) => QueryAsync(
         host, (probe, endpoint, access) => probe.ListMembersAsync(Given, endpoint, access, cancellationToken), cancellationToken);
 
-    public Task<UidKey> ReadUidAsync(ObservedHost host, CancellationToken cancellationToken) => QueryAsync(
+    public Task<UidKey> ReadUidAsync(SurveyedHost host, CancellationToken cancellationToken) => QueryAsync(
         host, (probe, endpoint, access) => probe.CallAsync(Given, endpoint, UidKey.Read(needsQuorum: false), access, cancellationToken),
         cancellationToken);
 
-    public Task<EtcdEndpointHealth> CheckAsync(ObservedHost host, CancellationToken cancellationToken) => QueryAsync(
+    public Task<EtcdEndpointHealth> CheckAsync(SurveyedHost host, CancellationToken cancellationToken) => QueryAsync(
         host,
         async (probe, endpoint, access) =>
         {
@@ -84,7 +84,7 @@ internal sealed class ClusterSurvey(
         cancellationToken);
 
     /// <summary>Asks the etcd at other addresses, with the client certificate and the client port of a host.</summary>
-    public async Task<PeerAnswer[]> AskPeersAsync(ObservedHost host, string[] addresses, CancellationToken cancellationToken)
+    public async Task<PeerAnswer[]> AskPeersAsync(SurveyedHost host, string[] addresses, CancellationToken cancellationToken)
     {
         if (addresses.Length == 0)
         {
@@ -100,12 +100,12 @@ internal sealed class ClusterSurvey(
     }
 
     /// <summary>Checks whether a TLS server listens at a peer URL.</summary>
-    public async Task<bool> ListensAsync(ObservedHost via, MemberUrl peerUrl, CancellationToken cancellationToken)
+    public async Task<bool> ListensAsync(SurveyedHost via, MemberUrl peerUrl, CancellationToken cancellationToken)
         => await new PeerProbe(context, etcd, via.Via, credentials: null).CertificateAsync(peerUrl, cancellationToken) is not null;
 
     /// <summary>Queries the hosts on which etcd runs, and returns the answers of those that respond.</summary>
     public async Task<IReadOnlyDictionary<EtcdMember, T>> QueryRunningAsync<T>(
-        IEnumerable<ObservedHost> hosts, Func<ObservedHost, CancellationToken, Task<T>> query, CancellationToken cancellationToken)
+        IEnumerable<SurveyedHost> hosts, Func<SurveyedHost, CancellationToken, Task<T>> query, CancellationToken cancellationToken)
     {
         Dictionary<EtcdMember, Task<T>> queries =
             hosts.Where(h => h.IsEtcdRunning).ToDictionary(h => h.Via, h => query(h, cancellationToken));
@@ -127,7 +127,7 @@ internal sealed class ClusterSurvey(
 
     // The host is already connected, and its tunnel cannot lead to another machine with the same address. So the tunnel comes first.
     private async Task<T> QueryAsync<T>(
-        ObservedHost host, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> query, CancellationToken cancellationToken)
+        SurveyedHost host, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> query, CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberUrl> urls = host.ClientUrls;
         HostSession session = await context.Hosts.OpenAsync(host.Via, cancellationToken);

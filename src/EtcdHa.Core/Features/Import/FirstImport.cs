@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>Imports a cluster that has no topology yet. It starts from the host of the context's first member.</summary>
 internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd) : ClusterImporter(
-    context, new(context, etcd, (session, via, token) => ObservedHost.DiscoverAsync(session, via, mayGuess: false, token)))
+    context, new(context, etcd, (session, via, token) => SurveyedHost.DiscoverAsync(session, via, mayGuess: false, token)))
 {
     private static readonly EtcdError[] HostIsDown =
     [
@@ -29,7 +29,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     {
         Context.Events.Progress(null, $"Reading the member list from {Context.Hosts.NameOf(Given.Members[0])}");
         var origin = new StartSearch(Context, Survey, etcd, GuessHost);
-        ObservedHost start = await origin.FindAsync(cancellationToken);
+        SurveyedHost start = await origin.FindAsync(cancellationToken);
         var search = new MemberSearch(Context, Survey, start, GuessHost);
         FoundList list = await search.FindAsync(NamedMembers(start), Warnings.Add, cancellationToken);
         bool isAnswering = search.IsAnswering;
@@ -49,7 +49,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         }
 
         // The start host comes first, so that it decides a tie. It may have been removed from the cluster.
-        ObservedHost[] own = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
+        SurveyedHost[] own = [.. members.Select(m => m.Host).OfType<SurveyedHost>()];
         string ca = MostCommon("CA file", own.Prepend(start).Distinct().Where(h => h.Ca is not null), h => h.Ca?.Trim())?.Hosts[0].Ca
             ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, start.HostName, start.CertificateFiles[0].Path);
 
@@ -60,7 +60,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         EtcdEndpointHealth? health = isAnswering && !(hasId && hasVersion) ? await Survey.CheckAsync(start, cancellationToken) : null;
         string? id = hasId ? list.ClusterId : health?.ClusterId ?? Given.ClusterId;
         // The inspection does not see an etcd that runs under an unexpected user, but its answer shows that it runs.
-        ObservedHost[] answering = isAnswering && (start.ClusterId ?? id) == id
+        SurveyedHost[] answering = isAnswering && (start.ClusterId ?? id) == id
             ? [start with { IsEtcdRunning = true }]
             : [.. own.Where(host => host != start && host.ClusterId == id && list.HasQuorum).Take(1)];
         EtcdTopology topology = FirstTopology.Of(Given, members, start, KubernetesVersion, health?.Version, Warnings);
@@ -109,9 +109,9 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         return Result(
             topology, new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates)), own);
 
-        HostClaim<ObservedHost, T>? MostCommon<T>(string setting, IEnumerable<ObservedHost> hosts, Func<ObservedHost, T> valueOf)
+        HostClaim<SurveyedHost, T>? MostCommon<T>(string setting, IEnumerable<SurveyedHost> hosts, Func<SurveyedHost, T> valueOf)
         {
-            HostClaim<ObservedHost, T>? claim = MostHosts.Say(hosts, valueOf, members.Length);
+            HostClaim<SurveyedHost, T>? claim = MostHosts.Say(hosts, valueOf, members.Length);
             Warnings.AddRange([.. claim?.Others.Select(
                 odd => $"The {setting} of {odd.EffectiveName} was not imported, because other hosts have another one.") ?? []]);
             return claim;
@@ -138,19 +138,19 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
             ?? LikeListedMember(entry, keepsHostKeyPolicy: false);
 
     // Finds the ID of a cluster that has lost all data. A reused host keeps its old records, so the ID must follow from a unique token.
-    private static string? RecordedId(EtcdTopology topology, ObservedHost[] hosts) => hosts.SelectMany(host => host.Records)
+    private static string? RecordedId(EtcdTopology topology, SurveyedHost[] hosts) => hosts.SelectMany(host => host.Records)
         .Select(record => record.ClusterId)
         .FirstOrDefault(id => EtcdIds.AreUnique(topology) && BootstrapIds.IsBootstrappedBySubset(topology, id));
 
     // An import builds the topology from the hosts' settings, so a host must run under the entry's name. Its data may be unreadable.
-    private ObservedHost? HostByName(EtcdClusterMember entry, ObservedHost start, FoundList list)
+    private SurveyedHost? HostByName(EtcdClusterMember entry, SurveyedHost start, FoundList list)
     {
-        ObservedHost? host = entry.Name == start.EffectiveName ? start : Survey.HostAt(GuessHost(entry).Address);
+        SurveyedHost? host = entry.Name == start.EffectiveName ? start : Survey.HostAt(GuessHost(entry).Address);
         return host?.EffectiveName == entry.Name && !HasOtherData(host, start, list) ? host : null;
     }
 
     // An import that follows a guess must not forget the members that the guess has found.
-    private EtcdClusterMember[] NamedMembers(ObservedHost start)
+    private EtcdClusterMember[] NamedMembers(SurveyedHost start)
     {
         bool hasSameCa = start.Trusts(Context.Staging.Files.ReadText(Context.Staging.CaCertificatePath));
         EtcdTopology? guess = TopologyStore.FindStaged(Context.StagingPath) is { IsMemberListGuessed: true } staged && hasSameCa
@@ -165,12 +165,12 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
 
     // A host that is down, wiped or reused causes only a warning. Any other problem, such as an unknown host key, is one that the operator
     // can fix, so it stops an import.
-    private bool AcceptsAbsent(FoundMember[] members, ObservedHost start, FoundList list)
+    private bool AcceptsAbsent(FoundMember[] members, SurveyedHost start, FoundList list)
     {
         bool isAccepted = true;
         foreach ((EtcdClusterMember entry, EtcdMember via, _) in members.Where(m => m.Host is null))
         {
-            ObservedHost? host = Survey.HostAt(via.Address);
+            SurveyedHost? host = Survey.HostAt(via.Address);
             Exception error = host is null ? Survey.FailureAt(via.Address)!
                 : new EtcdHostException(EtcdError.MemberNameMismatch, host.HostName, entry.Name, host.EffectiveName) { Subject = via };
             bool isReused = host is not null && HasOtherData(host, start, list);
@@ -191,7 +191,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     }
 
     private async Task<string> UidAsync(
-        string id, string ca, ObservedHost[] hosts, ObservedHost[] answering, CancellationToken cancellationToken)
+        string id, string ca, SurveyedHost[] hosts, SurveyedHost[] answering, CancellationToken cancellationToken)
     {
         string?[] keys = await KeysAsync(id, hosts, answering, cancellationToken);
         string uid = ClusterIdentity.ChooseUid(Given, id, Sha256Of(ca), [.. hosts.SelectMany(h => h.Records)], keys);
@@ -207,7 +207,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     }
 
     // Returns the kinds of files that someone else has written. They work as they are, so an installation has no reason to replace them.
-    private async Task<EtcdUnmanagedFiles> UnmanagedAsync(EtcdTopology topology, ObservedHost[] found, CancellationToken cancellationToken)
+    private async Task<EtcdUnmanagedFiles> UnmanagedAsync(EtcdTopology topology, SurveyedHost[] found, CancellationToken cancellationToken)
     {
         EtcdUnmanagedFiles[] all = await Task.WhenAll(found.Select(async host =>
         {
@@ -221,7 +221,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         return all.Aggregate((some, more) => some | more);
     }
 
-    private static bool HasOwnConfig(EtcdTopology topology, ObservedHost host) => InitialClusterState.AreEquivalent(
+    private static bool HasOwnConfig(EtcdTopology topology, SurveyedHost host) => InitialClusterState.AreEquivalent(
         KubeadmConfigWriter.Write(topology, topology.Members.First(m => m.Name == host.EffectiveName)), host.KubeadmConfig);
 
     private static async Task<bool> HasOwnKubeletFilesAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
@@ -238,7 +238,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
     }
 
     // A member that was restored by hand, or that has missed a restore, has another cluster ID too.
-    private static bool HasOtherData(ObservedHost host, ObservedHost start, FoundList list)
+    private static bool HasOtherData(SurveyedHost host, SurveyedHost start, FoundList list)
     {
         if (host == start || host.ClusterId is not { } id || id == (list.ClusterId ?? id))
         {

@@ -16,10 +16,10 @@ internal static partial class FirstTopology
     /// <param name="etcdVersion">The version that etcd reports; null if the manifest shows it.</param>
     /// <exception cref="EtcdTopologyException">A topology cannot express the members' names or URLs.</exception>
     public static EtcdTopology Of(
-        EtcdTopology given, IReadOnlyList<FoundMember> members, ObservedHost start, string? kubernetesVersion, string? etcdVersion,
+        EtcdTopology given, IReadOnlyList<FoundMember> members, SurveyedHost start, string? kubernetesVersion, string? etcdVersion,
         List<Message> warnings)
     {
-        ObservedHost[] found = [.. members.Select(m => m.Host).OfType<ObservedHost>()];
+        SurveyedHost[] found = [.. members.Select(m => m.Host).OfType<SurveyedHost>()];
         ObservedSettings settings = Settings(kubernetesVersion, found, start) with
         {
             EtcdVersion = etcdVersion,
@@ -57,9 +57,9 @@ internal static partial class FirstTopology
     }
 
     /// <summary>Returns what the operator must know before using the topology.</summary>
-    public static IEnumerable<string> WarningsAbout(EtcdTopology topology, ObservedHost[] found)
+    public static IEnumerable<string> WarningsAbout(EtcdTopology topology, SurveyedHost[] found)
     {
-        foreach (ObservedHost host in found.Where(host => host.ForcesNewCluster))
+        foreach (SurveyedHost host in found.Where(host => host.ForcesNewCluster))
         {
             yield return $"DANGER: the manifest of {host.Name} has --force-new-cluster, so this member will remove all other members "
                 + "at its next start. Do not restart its host. Run Get-EtcdCluster for the next steps.";
@@ -78,7 +78,7 @@ internal static partial class FirstTopology
         }
     }
 
-    private static IEnumerable<string> Assumptions(EtcdTopology topology, ObservedHost[] found, ObservedSettings settings)
+    private static IEnumerable<string> Assumptions(EtcdTopology topology, SurveyedHost[] found, ObservedSettings settings)
     {
         string version = topology.KubernetesVersion;
         if (settings.KubernetesVersion is null && version != settings.ConfiguredVersion && version != settings.KubeletVersion)
@@ -87,8 +87,8 @@ internal static partial class FirstTopology
                 + "the cluster again with -KubernetesVersion.";
         }
 
-        ObservedHost[] services = [.. found.Where(host => host.Service is not null)];
-        foreach (IGrouping<string, ObservedHost> same in services
+        SurveyedHost[] services = [.. found.Where(host => host.Service is not null)];
+        foreach (IGrouping<string, SurveyedHost> same in services
             .GroupBy(host => string.Join(", ", host.Service!.Partition(EtcdImage.For(topology)).LeftOut)).Where(g => g.Key.Length > 0))
         {
             yield return $"These etcd settings of {string.Join(", ", same.Select(host => host.Name))} were not imported, because they "
@@ -114,7 +114,7 @@ internal static partial class FirstTopology
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    private static ObservedSettings Settings(string? kubernetesVersion, ObservedHost[] hosts, ObservedHost start)
+    private static ObservedSettings Settings(string? kubernetesVersion, SurveyedHost[] hosts, SurveyedHost start)
     {
         // Any host will do. The first alone is not enough, because the kubeadm guide puts its file in a different directory.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";

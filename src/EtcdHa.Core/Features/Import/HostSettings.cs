@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Features.Import;
 internal static class HostSettings
 {
     /// <summary>The topology must already have the current members and the initial-cluster-token. The hosts are by member name.</summary>
-    public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, RefreshClaims claims)
+    public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, RefreshClaims claims)
     {
         Dictionary<string, EtcdTopology> views = [];
         foreach (EtcdMember member in topology.Members.Where(m => hosts.GetValueOrDefault(m.Name)?.Manifest.Length > 0))
@@ -70,7 +70,7 @@ internal static class HostSettings
 
     // Returns one host's settings as a topology with only its member. The manifest wins over kubeadmcfg.yaml, which is only a copy in a
     // home directory and may be outdated.
-    private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, ObservedHost host)
+    private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, SurveyedHost host)
     {
         if (FromConfig(topology, member, host) is { } configured && MatchesManifest(configured, host))
         {
@@ -108,7 +108,7 @@ internal static class HostSettings
         return MatchesManifest(samePatches, host) ? samePatches : imported;
     }
 
-    private static EtcdTopology? FromConfig(EtcdTopology topology, EtcdMember member, ObservedHost host)
+    private static EtcdTopology? FromConfig(EtcdTopology topology, EtcdMember member, SurveyedHost host)
     {
         if (host.Config is not { } config || config.NodeName != member.Name)
         {
@@ -127,10 +127,10 @@ internal static class HostSettings
         }
     }
 
-    private static bool MatchesManifest(EtcdTopology view, ObservedHost host)
+    private static bool MatchesManifest(EtcdTopology view, SurveyedHost host)
         => BootstrapFlags.AreEquivalent(EtcdManifest.Write(view, view.Members[0]), host.Manifest);
 
-    private static bool IsUpgrading(IEnumerable<ObservedHost> hosts, IEnumerable<EtcdTopology> views)
+    private static bool IsUpgrading(IEnumerable<SurveyedHost> hosts, IEnumerable<EtcdTopology> views)
     {
         string[] tags = [.. views.Select(EtcdImage.TagOf).Distinct()];
         bool isRecorded = hosts.Any(host => host.Operations.Any(record => record.Kind == OperationKind.Upgrade));
@@ -254,14 +254,14 @@ internal static class HostSettings
     }
 
     private static (IReadOnlyList<string> Shared, Dictionary<string, IReadOnlyList<string>> Own) Sans(
-        EtcdTopology topology, IReadOnlyDictionary<string, ObservedHost> hosts, RefreshClaims claims, string certificate,
+        EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, RefreshClaims claims, string certificate,
         IReadOnlyList<string> listed, Func<EtcdMember, IReadOnlyList<string>> ofMember)
     {
         Dictionary<string, IReadOnlyList<string>> current =
             topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) => [.. ofMember(m).Union(listed)]);
         Dictionary<string, IReadOnlyList<string>> found = claims.Lists(
             $"{certificate} SAN", name => current[name],
-            topology.Members.Where(m => hosts.TryGetValue(m.Name, out ObservedHost? host) && host.Certificate(certificate) is not null)
+            topology.Members.Where(m => hosts.TryGetValue(m.Name, out SurveyedHost? host) && host.Certificate(certificate) is not null)
                 .ToDictionary(m => m.Name, m => SansOf(topology, m, hosts[m.Name], certificate, current[m.Name])));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
@@ -284,7 +284,7 @@ internal static class HostSettings
     // Returns the extra SANs of one certificate on a host, in the order of the host's kubeadmcfg.yaml. IP addresses are left out unless
     // kubeadmcfg.yaml or the topology lists them, because the certificate may still contain an address that the member no longer has.
     private static IReadOnlyList<string> SansOf(
-        EtcdTopology topology, EtcdMember member, ObservedHost host, string certificate, IReadOnlyList<string> listed)
+        EtcdTopology topology, EtcdMember member, SurveyedHost host, string certificate, IReadOnlyList<string> listed)
     {
         string[] names = host.SansOf(certificate);
         if (!names.Intersect([member.Name, member.Address, member.DnsName]).Any() && topology.Members.Any(m => names.Contains(m.Address)))

@@ -27,7 +27,7 @@ internal sealed record FoundList(IReadOnlyList<EtcdClusterMember> Entries, strin
 /// </summary>
 /// <param name="guessHost">Returns a member with SSH settings for an entry's host.</param>
 internal sealed class MemberSearch(
-    ClusterContext context, ClusterSurvey survey, ObservedHost start, Func<EtcdClusterMember, EtcdMember> guessHost)
+    ClusterContext context, ClusterSurvey survey, SurveyedHost start, Func<EtcdClusterMember, EtcdMember> guessHost)
 {
     private EtcdHaException? _failure;
 
@@ -133,19 +133,19 @@ internal sealed class MemberSearch(
 
         // Only the first node of a stacked cluster bootstraps alone. Other clusters may be new, and still empty.
         bool mayBeNew = !IsAnswering || (list.Entries.Count == 1 && start.ManagedBy == EtcdManager.Kubeadm);
-        return mayBeNew && await HasStartedAgainAsync(start, cancellationToken)
+        return mayBeNew && await HasLostItsDataAsync(start, cancellationToken)
             ? list with { Evidence = Seen(list.Entries.Count) with { IsEmpty = true } }
             : list;
     }
 
-    private async Task<bool> HasStartedAgainAsync(ObservedHost host, CancellationToken cancellationToken)
+    private async Task<bool> HasLostItsDataAsync(SurveyedHost host, CancellationToken cancellationToken)
     {
         DataPosition? position = await HostDatabase.PositionAsync(context.Hosts, host.Via, host.DatabasePath, cancellationToken);
         string? log = await context.Hosts.QueryIfReachableAsync(host.Via, host.LogQuery, cancellationToken);
         return position?.Revision <= KnownRevision.Empty || EtcdLog.ReportsOtherLeader(log ?? "");
     }
 
-    private async Task<FoundList?> StoredListAsync(ObservedHost host, CancellationToken cancellationToken)
+    private async Task<FoundList?> StoredListAsync(SurveyedHost host, CancellationToken cancellationToken)
         => await HostDatabase.MembersAsync(context.Hosts, host.Via, host.DatabasePath, cancellationToken) is { Current: [_, ..] stored }
             ? new(
                 [.. stored.Select(m => new EtcdClusterMember(m.Id, m.Name, m.PeerUrls, m.ClientUrls, m.IsLearner))],
@@ -157,7 +157,7 @@ internal sealed class MemberSearch(
     {
         await survey.InspectAsync(configured.Select(guessHost), cancellationToken);
         FoundList?[] lists = await Task.WhenAll(survey.Hosts.Where(host => host != start && host.Trusts(start.Ca)).Select(
-            async host => await HasStartedAgainAsync(host, cancellationToken) ? null : await StoredListAsync(host, cancellationToken)));
+            async host => await HasLostItsDataAsync(host, cancellationToken) ? null : await StoredListAsync(host, cancellationToken)));
         return lists.OfType<FoundList>();
     }
 

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Features.Import;
 /// </summary>
 /// <param name="hosts">The inspected hosts, by member name.</param>
 internal sealed class RefreshedCertificates(
-    StagingFolder folder, IReadOnlyDictionary<string, ObservedHost> hosts, RefreshClaims claims, DateTimeOffset now)
+    StagingFolder folder, IReadOnlyDictionary<string, SurveyedHost> hosts, RefreshClaims claims, DateTimeOffset now)
 {
     private PlacedCertificate? StagedCa => field ??= StagedMember.ReadCertificate(folder, folder.CaCertificatePath);
 
@@ -55,7 +55,7 @@ internal sealed class RefreshedCertificates(
     }
 
     /// <summary>Returns the hosts without the certificates that the CA has not signed, if it has signed those of most hosts.</summary>
-    public Dictionary<string, ObservedHost> WithoutForged(string ca)
+    public Dictionary<string, SurveyedHost> WithoutForged(string ca)
     {
         if (IsRotating)
         {
@@ -76,12 +76,12 @@ internal sealed class RefreshedCertificates(
 
         bool AreSigned(string name) => claims.Count(hosts.ToDictionary(h => h.Key, h => IsSigned(h.Value, name))) is { Value: true };
 
-        bool? IsSigned(ObservedHost host, string name) => host.Certificate(name) is null ? null
+        bool? IsSigned(SurveyedHost host, string name) => host.Certificate(name) is null ? null
             : CertificateChain.Verify(CertificateDocument.ReadAll(host.Certificates[name]), trusted, now).Ca is not null;
     }
 
     /// <summary>Returns each member's certificates whose names the topology, the staged certificate or the operator confirms.</summary>
-    public Dictionary<string, IReadOnlyDictionary<string, string>> Leaves(EtcdTopology topology, Dictionary<string, ObservedHost> signed)
+    public Dictionary<string, IReadOnlyDictionary<string, string>> Leaves(EtcdTopology topology, Dictionary<string, SurveyedHost> signed)
     {
         (string Member, string Leaf, string Change)[] changes =
         [

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Features.Import;
 /// <summary>Applies what the hosts report to an outdated topology, as far as <see cref="RefreshClaims"/> allows.</summary>
 /// <param name="stale">The outdated topology.</param>
 /// <param name="hosts">The inspected hosts, by their members' current names.</param>
-internal sealed class RefreshedSettings(EtcdTopology stale, IReadOnlyDictionary<string, ObservedHost> hosts, RefreshClaims claims)
+internal sealed class RefreshedSettings(EtcdTopology stale, IReadOnlyDictionary<string, SurveyedHost> hosts, RefreshClaims claims)
 {
     /// <summary>Requires most hosts, or the operator, to confirm another cluster ID. Null if the operator has named the cluster.</summary>
     public void CheckClusterId(string? id)
@@ -87,7 +87,7 @@ internal sealed class RefreshedSettings(EtcdTopology stale, IReadOnlyDictionary<
     }
 
     // If no host has data, the ID was derived from the manifests of all hosts.
-    private Dictionary<string, ObservedHost> WithData(string? id)
+    private Dictionary<string, SurveyedHost> WithData(string? id)
         => hosts.Where(host => host.Value.ClusterId == id || hosts.Values.All(other => other.ClusterId != id)).ToDictionary();
 
     private sealed record Schedule(EtcdBackupScheduleSettings Settings)

@@ -17,7 +17,7 @@ internal sealed class SettingsImport(IReadOnlyList<FoundMember> members, Observe
     private readonly Dictionary<string, string> _doubts = [];
     private EtcdTopologyException? _failure;
 
-    private IEnumerable<ObservedHost> Hosts => _inspected.Select(member => member.Host!);
+    private IEnumerable<SurveyedHost> Hosts => _inspected.Select(member => member.Host!);
 
     // etcd's default data directory contains the member's name.
     private bool HaveServicesOwnDirectories => Hosts.Where(host => host.Service is not null).Select(host => host.ServiceDataDirectory)
@@ -108,7 +108,7 @@ internal sealed class SettingsImport(IReadOnlyList<FoundMember> members, Observe
     private ObservedMember Observed(FoundMember member, string[]? flags)
     {
         EtcdClusterMember entry = member.Entry;
-        ObservedHost host = member.Host!;
+        SurveyedHost host = member.Host!;
         flags ??= host.Service is null ? null : ServiceSettings.MemberFlags;
         string directory = HaveServicesOwnDirectories
             ? EtcdTopology.DefaultDataDirectory

@@ -22,17 +22,17 @@ internal sealed class StartSearch(
     private EtcdMember Named => context.Topology.Members[0];
 
     /// <exception cref="EtcdHostException"><c>EtcdNotRunning</c>, <c>ApiServerEtcdNotFound</c>.</exception>
-    public async Task<ObservedHost> FindAsync(CancellationToken cancellationToken)
+    public async Task<SurveyedHost> FindAsync(CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(Named, cancellationToken);
-        ObservedHost? own = await DiscoverAsync(session, cancellationToken);
+        SurveyedHost? own = await DiscoverAsync(session, cancellationToken);
         if (own is { Doubt: null } or { IsEtcdRunning: true })
         {
             return survey.Add(own);
         }
 
         // A node keeps etcd's certificates after a migration, so its API server decides whether it should have a member.
-        HostApiServer server = await session.QueryAsync(HostApiServer.Query, cancellationToken);
+        ApiServerFacts server = await session.QueryAsync(ApiServerFacts.Query, cancellationToken);
         MemberUrl[] urls = [.. server.Servers.Select(MemberUrl.Parse).OfType<MemberUrl>().Take(ClaimedHost.MaxPerHost)];
         if (own is not null && (urls is [] || urls.Any(url => url.IsLocal || url.Host == MemberUrl.Parse(own.PeerUrl ?? "")?.Host)))
         {
@@ -47,11 +47,11 @@ internal sealed class StartSearch(
         return await FollowAsync(session, server, urls, cancellationToken);
     }
 
-    private async Task<ObservedHost?> DiscoverAsync(HostSession session, CancellationToken cancellationToken)
+    private async Task<SurveyedHost?> DiscoverAsync(HostSession session, CancellationToken cancellationToken)
     {
         try
         {
-            return await ObservedHost.DiscoverAsync(session, Named, mayGuess: true, cancellationToken);
+            return await SurveyedHost.DiscoverAsync(session, Named, mayGuess: true, cancellationToken);
         }
         catch (EtcdHostException e) when (e.Id == EtcdError.EtcdNotRunning)
         {
@@ -60,8 +60,8 @@ internal sealed class StartSearch(
     }
 
     // An endpoint may be a load balancer, so etcd's own member list comes first.
-    private async Task<ObservedHost> FollowAsync(
-        HostSession session, HostApiServer server, MemberUrl[] urls, CancellationToken cancellationToken)
+    private async Task<SurveyedHost> FollowAsync(
+        HostSession session, ApiServerFacts server, MemberUrl[] urls, CancellationToken cancellationToken)
     {
         EtcdClientCredentials? credentials = await CredentialsAsync(session, server, cancellationToken);
         var probe = new PeerProbe(context, etcd, Named, credentials);
@@ -87,7 +87,7 @@ internal sealed class StartSearch(
 
     // The API server's certificate may be the very thing that is broken.
     private static async Task<EtcdClientCredentials?> CredentialsAsync(
-        HostSession session, HostApiServer server, CancellationToken cancellationToken)
+        HostSession session, ApiServerFacts server, CancellationToken cancellationToken)
     {
         IReadOnlyList<CertificateFile> files = CertificateFile.OfApiServer(EtcdTopology.DefaultCertificatesDirectory, server.Manifest);
         return await FactLimits.OrAsync(

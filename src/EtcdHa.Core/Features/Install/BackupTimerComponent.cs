@@ -19,7 +19,7 @@ internal sealed class BackupTimerComponent : HostComponent
     public override IEnumerable<HostQuery> Queries(MemberTarget target)
         => new HostQuery?[] { QueryOf(target), CopyProblemOf(target) }.OfType<HostQuery>();
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes)
+    public override IReadOnlyList<StepChange> Decide(InstallFacts facts, StagedMemberPlan? staged, PlanNotes notes)
     {
         // This is only a warning, because a restore or a repair must not fail for a missing copy program or missing credentials.
         if (CopyProblemOf(facts.Target) is { } query && facts.Answer.Of(query) is { } problem)
@@ -48,7 +48,8 @@ internal sealed class BackupTimerComponent : HostComponent
             "the backup schedule in the topology (install it with Register-EtcdBackupSchedule)",
             c.Reason));
 
-    private static IReadOnlyList<StepChange> Changes(MemberFacts facts) => QueryOf(facts.Target) is { } query ? facts.Answer.Of(query) : [];
+    private static IReadOnlyList<StepChange> Changes(InstallFacts facts)
+        => QueryOf(facts.Target) is { } query ? facts.Answer.Of(query) : [];
 
     private static HostQuery<BackupCopyProblem?>? CopyProblemOf(MemberTarget target)
         => target.Topology.BackupSchedule?.Copy is { } copy ? BackupCopy.Problem(copy) : null;

@@ -16,7 +16,7 @@ internal static class CaKeyPlacement
     public static bool MayChoose(EtcdTopology topology) => topology is { CaKeyHost: null, ClusterId: null };
 
     /// <summary>Sets caKeyHost for a new cluster. Returns the topology of an existing cluster unchanged.</summary>
-    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> allFacts)
+    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<InstallFacts> allFacts)
         => Choose(topology, stagingPath, allFacts.Count(facts => IsNew(topology, facts.Member, facts.Etcd, HasCa(facts))));
 
     /// <summary>Chooses the host from the inspection of the cluster guard, which also covers the members that are not installed.</summary>
@@ -70,6 +70,6 @@ internal static class CaKeyPlacement
     private static bool IsNew(EtcdTopology topology, EtcdMember member, HostEtcd etcd, bool hasCa)
         => etcd is { IsEmpty: true, Stopped: null } && !(hasCa && member.Name == topology.Members[0].Name);
 
-    private static bool HasCa(MemberFacts facts)
+    private static bool HasCa(InstallFacts facts)
         => facts.State.Paths[facts.Member.PathOf(facts.Target.Topology, KubeadmCertificates.CaCertificateFile)].Kind != PathKind.Absent;
 }

@@ -25,7 +25,7 @@ internal sealed class ClusterComparer(ClusterContext context)
         Task<ClusterView> observing = SkipsMembers
             ? Task.FromResult(ClusterView.NotQueried(request.Topology, "etcd was not queried"))
             : new ClusterObserver(request.Topology, context.Etcd, hosts: null, context.Clock).ObserveAsync([], cancellationToken);
-        IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, HostComponent.ObserveAsync, cancellationToken);
+        IReadOnlyList<InstallFacts> allFacts = await context.ObserveHostsAsync(request, HostComponent.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
         var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await context.ForEachHostAsync(allFacts.Select(f => f.Member), async (member, token) =>
@@ -47,7 +47,7 @@ internal sealed class ClusterComparer(ClusterContext context)
         EtcdEndpointHealth[] evaluated = [.. view.Answers.Where(r => !stopped.Contains(r.Member!.Name))];
         MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], evaluated, view.MemberList)];
         var rows = new List<EtcdDifference>();
-        foreach (MemberFacts facts in allFacts)
+        foreach (InstallFacts facts in allFacts)
         {
             byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, facts.Member));
             var differences = new MemberDifferences(
@@ -75,7 +75,7 @@ internal sealed class ClusterComparer(ClusterContext context)
     }
 
     // Until an interrupted upgrade is finished, a member's old image is not a difference from the topology.
-    private async Task<bool> AwaitsUpgradeAsync(MemberFacts facts, CancellationToken cancellationToken)
+    private async Task<bool> AwaitsUpgradeAsync(InstallFacts facts, CancellationToken cancellationToken)
     {
         if (facts.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(facts.Target.Topology))
         {
@@ -86,7 +86,7 @@ internal sealed class ClusterComparer(ClusterContext context)
         return (await session.QueryAsync(OperationRecord.Query, cancellationToken)).Any(record => record.Kind == OperationKind.Upgrade);
     }
 
-    private static bool DependsOnVersion(EtcdDifference row, MemberFacts facts) => row.Kind switch
+    private static bool DependsOnVersion(EtcdDifference row, InstallFacts facts) => row.Kind switch
     {
         EtcdDifferenceKind.Image or EtcdDifferenceKind.Manifest or EtcdDifferenceKind.ManifestFlag => true,
         EtcdDifferenceKind.Process => facts.Etcd.IsRunning,

@@ -50,7 +50,7 @@ internal sealed class ComponentProcedure(ClusterContext context, PlanRequest req
             ? CaKeyPlacement.Choose(request.Topology, request.StagingPath, Context.Guard!.Facts, Context.Events.Warning)
             : request.Topology;
         RunEvents events = Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) };
-        return await new ClusterPlanner(Context.With(events)) { Only = component }
+        return await new InstallPlanner(Context.With(events)) { Only = component }
             .PlanAsync(request with { Topology = topology }, cancellationToken);
     }
 

@@ -46,7 +46,7 @@ internal sealed class FilesComponent : HostComponent
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => [MemberFilesChecker.Query(target, target.Expected(), default)];
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes)
+    public override IReadOnlyList<StepChange> Decide(InstallFacts facts, StagedMemberPlan? staged, PlanNotes notes)
     {
         RequireKeptKeys(facts, staged!);
         IReadOnlyList<StepChange> changes =
@@ -73,7 +73,7 @@ internal sealed class FilesComponent : HostComponent
 
     // A key that is not staged must exist on the host and match its certificate. The CA key is not checked, because etcd does not need it
     // and the operator may store it elsewhere.
-    private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
+    private static void RequireKeptKeys(InstallFacts facts, StagedMemberPlan staged)
     {
         MemberTarget target = facts.Target;
         string[] missing = [.. HostKeys.Missing(target, staged.Pki, facts.Answer)];

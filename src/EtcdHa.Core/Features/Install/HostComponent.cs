@@ -31,11 +31,11 @@ internal abstract class HostComponent
 
     /// <summary>Inspects a host for the given components, in one SSH round trip.</summary>
     /// <param name="known">An earlier response of the host. What it contains is not read again.</param>
-    public static async Task<MemberFacts> ObserveAsync(
+    public static async Task<InstallFacts> ObserveAsync(
         HostSession session, MemberTarget target, IReadOnlyList<HostComponent> components, HostAnswer? known,
         CancellationToken cancellationToken)
     {
-        MemberFacts facts = await MemberFacts.AtAsync(
+        InstallFacts facts = await InstallFacts.AtAsync(
             session, target, components.SelectMany(c => c.Queries(target)), TextPaths(target), cancellationToken, known);
         return components is [StaticPodComponent pod] ? await pod.WithGeneratedManifestAsync(session, facts, cancellationToken) : facts;
     }
@@ -45,7 +45,7 @@ internal abstract class HostComponent
         => [MemberSteps.KubeadmConfigPath, MemberSteps.ManifestPath, target.Kubelet.DropInPath, target.Kubelet.ConfigPath];
 
     /// <summary>Inspects a host for all components, in one SSH round trip.</summary>
-    public static Task<MemberFacts> ObserveAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
+    public static Task<InstallFacts> ObserveAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
         => ObserveAsync(session, target, All, known: null, cancellationToken);
 
     public abstract IEnumerable<HostQuery> Queries(MemberTarget target);
@@ -54,7 +54,7 @@ internal abstract class HostComponent
     /// <param name="staged">The member's files in the staging folder. Null if the files are not among the components.</param>
     /// <returns>One entry per installation step, including steps that change nothing.</returns>
     /// <exception cref="EtcdHaException">The host does not meet the requirements, or has files that must not be replaced.</exception>
-    public abstract IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes);
+    public abstract IReadOnlyList<StepChange> Decide(InstallFacts facts, StagedMemberPlan? staged, PlanNotes notes);
 
     /// <summary>Inspects the host again, and makes the changes that it needs.</summary>
     /// <returns>The result for the member; null if the component has no cmdlet of its own.</returns>

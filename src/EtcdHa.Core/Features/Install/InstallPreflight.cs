@@ -18,7 +18,7 @@ internal static class InstallPreflight
     /// <param name="pullsImage">Whether the procedure pulls the etcd image itself, so that the hosts need not have it yet.</param>
     /// <returns>Null if no member is installed, or if the hosts are Kubernetes nodes, which have passed kubeadm's checks.</returns>
     public static PhaseAction? Of(
-        ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null, bool pullsImage = false)
+        ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<InstallFacts>? known = null, bool pullsImage = false)
         => request.Members.Count == 0 || request.OnlyManifests ? null
             : token => CheckHostsAsync(context, request, anyData, known, pullsImage, token);
 
@@ -48,7 +48,7 @@ internal static class InstallPreflight
     }
 
     private static async Task CheckHostsAsync(
-        ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known, bool pullsImage,
+        ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<InstallFacts>? known, bool pullsImage,
         CancellationToken cancellationToken)
     {
         context.Events.Progress(null, $"Checking the hosts of {string.Join(", ", request.Members)}");

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>
 /// The phases that install members, in the order of the kubeadm guide. Install-EtcdCluster runs all of them. A cmdlet for a single step of
 /// the guide runs those of one component. A restore, an upgrade and a membership change put them into their own lists. In this folder,
-/// <see cref="ClusterPlanner"/> decides what must change, and each <see cref="HostComponent"/> makes its changes on a host.
+/// <see cref="InstallPlanner"/> decides what must change, and each <see cref="HostComponent"/> makes its changes on a host.
 /// </summary>
 /// <param name="request">Returns what to install. It is called again by the first phase, because earlier phases can change it.</param>
 internal sealed class Installer(ClusterContext context, Func<PlanRequest> request)
@@ -159,7 +159,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
 
     private async Task<PlanningResult> PlanAsync(CancellationToken cancellationToken)
     {
-        PlanningResult planned = await new ClusterPlanner(context).PlanAsync(request(), cancellationToken);
+        PlanningResult planned = await new InstallPlanner(context).PlanAsync(request(), cancellationToken);
         EtcdPlan plan = planned.CompletePlan ?? throw new HostsFailedException();
         await RequirePlan(plan, cancellationToken);
         RequireQuorum(plan, context.Settings);
@@ -194,7 +194,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
 
     private HostQuery? CorruptCheckOf(EtcdMember member)
     {
-        MemberFacts facts = _planned!.FactsOf(member);
+        InstallFacts facts = _planned!.FactsOf(member);
         return facts.Etcd is { MayRun: false, DataIds: not null } ? InitialCorruptCheck.WaitQuery(facts.Target.Manifest) : null;
     }
 
@@ -259,7 +259,7 @@ internal sealed class Installer(ClusterContext context, Func<PlanRequest> reques
         EtcdMember member, IEnumerable<HostComponent> components, QuorumGuard? guard, CancellationToken cancellationToken)
     {
         object? result = null;
-        MemberFacts facts = _planned!.FactsOf(member);
+        InstallFacts facts = _planned!.FactsOf(member);
         MemberTarget target = facts.Target with { Topology = Plan.Topology };
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         foreach (HostComponent component in components.Where(component => IsNeeded(component, member)))

@@ -20,7 +20,7 @@ internal sealed class KubeletComponent : HostComponent
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => [KubeletInstaller.Query(target, target.Kubelet)];
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes)
+    public override IReadOnlyList<StepChange> Decide(InstallFacts facts, StagedMemberPlan? staged, PlanNotes notes)
     {
         KubeletDecision kubelet = facts.Answer.Of(KubeletInstaller.Query(facts.Target, facts.Target.Kubelet));
         notes.Warnings.AddRange(kubelet.Settings.Warnings.Select(w => $"{facts.Target.HostName}: {w}"));

@@ -9,7 +9,7 @@ using EtcdHa.Core.Host.Kubelet;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>Computes how a member's host differs from the topology, using facts that were already read from the host.</summary>
-internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expected, DateTimeOffset now)
+internal sealed class MemberDifferences(InstallFacts facts, ExpectedFiles expected, DateTimeOffset now)
 {
     private const string Absent = "absent";
 
@@ -17,7 +17,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
     private readonly string _manifest = BootstrapFlags.Keep(
         facts.Target.Topology, EtcdManifest.Write(facts.Target.Topology, facts.Member), facts.Etcd.Manifest);
 
-    public MemberFacts Facts => facts;
+    public InstallFacts Facts => facts;
 
     private string Running => $"running as {facts.Member.Name} on {_target.Topology.DataDirectory}";
 

@@ -36,7 +36,7 @@ internal sealed class StaticPodComponent : HostComponent
         => IsAlone ? StaticPodInstaller.QueriesWithChecks(target, Expected(target), default) : StaticPodInstaller.Queries(target);
 
     /// <summary>Adds kubeadm's manifest to the facts, if it decides whether a running etcd restarts.</summary>
-    public async Task<MemberFacts> WithGeneratedManifestAsync(HostSession session, MemberFacts facts, CancellationToken cancellationToken)
+    public async Task<InstallFacts> WithGeneratedManifestAsync(HostSession session, InstallFacts facts, CancellationToken cancellationToken)
     {
         if (Generator != EtcdManifestGenerator.Kubeadm || !facts.Etcd.MayRun)
         {
@@ -48,7 +48,7 @@ internal sealed class StaticPodComponent : HostComponent
         return facts with { Target = facts.Target with { GeneratedManifest = manifest } };
     }
 
-    public override IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan? staged, PlanNotes notes)
+    public override IReadOnlyList<StepChange> Decide(InstallFacts facts, StagedMemberPlan? staged, PlanNotes notes)
     {
         notes.Warnings.AddRange(StaticPodInstaller.Warnings(facts.Target, facts.Answer, kubeletIsConfigured: true));
         return StaticPodInstaller.Decide(facts.Target, facts.Answer);

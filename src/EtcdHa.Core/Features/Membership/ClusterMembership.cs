@@ -77,7 +77,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Plans the installation without running it, and reports any problem that the planner finds.</summary>
     public Task RequireInstallableAsync(CancellationToken cancellationToken)
-        => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
+        => new InstallPlanner(context).PlanAsync(_request, cancellationToken);
 
     /// <summary>
     /// Rejects a host with a different etcd CA. Replaces <see cref="RequireInstallableAsync"/> while the host has old data, because an
@@ -282,7 +282,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 throw new EtcdHostException(EtcdError.HostDataInUse, session.HostName, owner.Name) { Subject = owner };
             }
 
-            InspectedHost host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
+            HostFacts host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
             return await MemberRemover.RemoveAsync(
                 session, Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !Uninstalls(isLeaving));
         }

@@ -124,7 +124,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
 
     private async Task<Server> ObserveAsync(ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        (HostApiServer found, IReadOnlyList<EtcdExternalEndpoint> rows) =
+        (ApiServerFacts found, IReadOnlyList<EtcdExternalEndpoint> rows) =
             await ControlPlaneInspector.InspectApiServerAsync(host.Session, Combined, cancellationToken);
         IReadOnlyList<string> current = found.Manifest!.Servers;
         if (!ControlPlaneInspector.UsesMembers(rows))

@@ -113,7 +113,7 @@ internal abstract class MigrationProcedureBase : MembershipProcedure<MigrationSt
         List<string> clients = [.. ClientConnections.Unknown(seen, known).Select(client => client.Address.ToString())];
         foreach (OldMember host in state.OldMembers.Where(host => host.HasApiServer && IsKnownClient(host.Member.Address)))
         {
-            HostApiServer server = await host.Session.QueryAsync(HostApiServer.Query, cancellationToken);
+            ApiServerFacts server = await host.Session.QueryAsync(ApiServerFacts.Query, cancellationToken);
             string[] endpoints = [.. server.Processes.SelectMany(p => p.Servers), .. server.Manifest?.Servers ?? []];
             if (await ControlPlaneInspector.UsesAnyAsync(host.Session, Topologies.With(members), endpoints, cancellationToken))
             {

@@ -34,9 +34,9 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
     {
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         HostQuery<HostEtcd> query = HostEtcd.Query(context.Topology, member);
-        HostAnswer answer = await session.QueryAsync([query, HostApiServer.Query], cancellationToken);
+        HostAnswer answer = await session.QueryAsync([query, ApiServerFacts.Query], cancellationToken);
         HostEtcd etcd = answer.Of(query);
-        HostApiServer apiServer = answer.Of(HostApiServer.Query);
+        ApiServerFacts apiServer = answer.Of(ApiServerFacts.Query);
         string? unit = null;
         if (etcd is { Manifest: null, Stopped: null })
         {
@@ -101,7 +101,7 @@ internal sealed record OldMember(ClusterContext Context, EtcdMember Member, Host
                 """, cancellationToken);
         }
 
-        InspectedHost host = await MemberRemover.InspectAsync(Session, Topology, Member, cancellationToken);
+        HostFacts host = await MemberRemover.InspectAsync(Session, Topology, Member, cancellationToken);
         await MemberRemover.RemoveAsync(
             Session, Topology, host, Context.Settings.StopTimeout, Context.Log, cancellationToken, onlyData: true);
     }

@@ -61,9 +61,9 @@ internal sealed record ControllerHosts(IReadOnlyList<ControllerHost> Usable, IRe
     {
         StoppedControlPlane pods = StoppedControlPlane.ForObjectRestore;
         HostAnswer answer = await server.Session.QueryAsync(
-            [HostApiServer.Query, HostName, AddressCheck.Addresses, pods.Query, pods.IsStoppedQuery, ObjectRestoreRecord.FullQuery],
+            [ApiServerFacts.Query, HostName, AddressCheck.Addresses, pods.Query, pods.IsStoppedQuery, ObjectRestoreRecord.FullQuery],
             cancellationToken);
-        server.Found = answer.Of(HostApiServer.Query);
+        server.Found = answer.Of(ApiServerFacts.Query);
         string?[] names =
         [
             target.HostName, server.Found.Manifest?["advertise-address"], .. answer.Of(HostName),

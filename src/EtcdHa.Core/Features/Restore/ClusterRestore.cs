@@ -406,7 +406,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
 
         // The log no longer shows the damage just after the kubelet has restarted the container.
-        Dictionary<string, InspectedHost> judged = now.Hosts.Values
+        Dictionary<string, HostFacts> judged = now.Hosts.Values
             .Select(host => state.Hosts.GetValueOrDefault(host.Member.Name) is { IsDamaged: true } ? host with { LogsDamage = true } : host)
             .ToDictionary(host => host.Member.Name);
         await Checks.RequireQuorumLostAsync(now with { Hosts = judged }, cancellationToken);
@@ -423,7 +423,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     private async Task StopAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken, bool isHealthy = false)
     {
-        InspectedHost host = await MemberRemover.InspectAsync(session, target.Topology, target.Member, cancellationToken);
+        HostFacts host = await MemberRemover.InspectAsync(session, target.Topology, target.Member, cancellationToken);
         await MemberRemover.StopAsync(
             session, target.Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, isHealthy);
         await new DataRestorer(session, target).MarkStoppedAsync(cancellationToken);

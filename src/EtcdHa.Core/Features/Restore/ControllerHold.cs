@@ -108,10 +108,10 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
 
     private async Task AddAsync(HostSession session, bool isOwn, bool serves, CancellationToken cancellationToken)
     {
-        HostAnswer answer = await session.QueryAsync([Pods.Query, AddressCheck.Addresses, HostApiServer.Query], cancellationToken);
+        HostAnswer answer = await session.QueryAsync([Pods.Query, AddressCheck.Addresses, ApiServerFacts.Query], cancellationToken);
         ControlPlanePods pods = answer.Of(Pods.Query);
         _addresses.UnionWith(answer.Of(AddressCheck.Addresses).Select(address => address.ToString()));
-        _addresses.Add(answer.Of(HostApiServer.Query).Manifest?["advertise-address"] ?? session.HostName);
+        _addresses.Add(answer.Of(ApiServerFacts.Query).Manifest?["advertise-address"] ?? session.HostName);
 
         // Endpoints that are not members can be a load balancer for this cluster, or another cluster that must not be changed.
         string? obstacle = isOwn || pods.Running.Count == 0 ? pods.Obstacle
@@ -176,7 +176,7 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
 
         async Task<ListedObjects> ListAsync(HostSession session)
         {
-            HostApiServer server = await session.QueryAsync(HostApiServer.Query, cancellationToken);
+            ApiServerFacts server = await session.QueryAsync(ApiServerFacts.Query, cancellationToken);
             return await new ObjectListing(session, server.Manifest, state.Source.Keys(cancellationToken)).ReadAsync(cancellationToken);
         }
     }

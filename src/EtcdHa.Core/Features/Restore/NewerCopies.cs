@@ -37,15 +37,15 @@ internal sealed class NewerCopies(ClusterFacts facts, RestoreRequest request)
         // The folder of a named file may be any folder, so only its files with a higher revision are worth verifying.
         string[] files =
         [
-            .. from file in SnapshotFiles.OthersIn(folder is null ? [] : [folder], backups)
-               where request.IsSnapshotUnnamed || SnapshotFiles.HasSnapshotName(file)
-               where SnapshotFiles.RevisionOf(file) is { } revision ? revision > state.Source.Content!.Revision : request.IsSnapshotUnnamed
+            .. from file in SnapshotSearch.OthersIn(folder is null ? [] : [folder], backups)
+               where request.IsSnapshotUnnamed || SnapshotSearch.HasSnapshotName(file)
+               where SnapshotSearch.RevisionOf(file) is { } revision ? revision > state.Source.Content!.Revision : request.IsSnapshotUnnamed
                select file,
         ];
         facts = await CopyReader.WithDatabasesAsync(facts, context.Hosts, _ => true, cancellationToken);
         return new(CopyReader.WithFiles(facts, files, readsUndo: true, cancellationToken), request);
 
-        async Task<InspectedHost> WithPositionAsync(InspectedHost host) => host.Data.DatabaseSize is null ? host : host with
+        async Task<HostFacts> WithPositionAsync(HostFacts host) => host.Data.DatabaseSize is null ? host : host with
         {
             Position = await HostDatabase.PositionAsync(context.Hosts, host.Member, HostDatabase.PathOf(known.Topology), cancellationToken),
         };

@@ -88,7 +88,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         EtcdTopology? staged = TopologyStore.FindStaged(context.StagingPath);
         ClusterFacts facts = context.Guard?.Facts ?? new(context.Topology, new(context.StagingPath), [], context.Clock.GetUtcNow());
         string database = HostDatabase.PathOf(context.Topology);
-        InspectedHost[] hosts = await Task.WhenAll(state.Hosts.Values.Select(async host => !host.Data.HasMember ? host : host with
+        HostFacts[] hosts = await Task.WhenAll(state.Hosts.Values.Select(async host => !host.Data.HasMember ? host : host with
         {
             StoredMembers = await HostDatabase.MembersAsync(context.Hosts, host.Member, database, cancellationToken),
         }));
@@ -135,7 +135,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         Task<PlacedCertificate?> certificate = probe.CertificateAsync(peer.Url, asking.Token);
         Task<PeerAnswer?> question =
             probe.AskAsync(peer.Url.Host, (peer.Member ?? Original.Members[0]).EffectiveClientPort(Original), asking.Token);
-        InspectedHost? host = await LogInAsync(peer, cancellationToken);
+        HostFacts? host = await LogInAsync(peer, cancellationToken);
 
         // A static pod without data serves nothing. A service may have its data where the inspection does not look.
         if (host is { ClusterId: null, Etcd.ReadFailure: null } && Original.ManagedBy != EtcdManager.Systemd)
@@ -166,7 +166,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     }
 
     // Only a topology has SSH settings that the operator has chosen for the host.
-    private async Task<InspectedHost?> LogInAsync(OldPeer peer, CancellationToken cancellationToken)
+    private async Task<HostFacts?> LogInAsync(OldPeer peer, CancellationToken cancellationToken)
     {
         if (peer.Member is not { } old)
         {
@@ -174,7 +174,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         }
 
         EtcdMember byAddress = old with { Name = old.Address };
-        InspectedHost? host = await context.Hosts.QueryIfReachableAsync(byAddress, InspectedHost.Query(Original, old), cancellationToken);
+        HostFacts? host = await context.Hosts.QueryIfReachableAsync(byAddress, HostFacts.Query(Original, old), cancellationToken);
         await context.Hosts.CloseAsync(byAddress);
         return host;
     }
@@ -221,7 +221,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
 
     private static OldHostState Unknown(OldPeer peer) => peer.MayBeSilent ? OldHostState.Gone : OldHostState.Silent;
 
-    private OldHostState StateOf(InspectedHost host, EtcdMember old)
+    private OldHostState StateOf(HostFacts host, EtcdMember old)
     {
         Ownership owner = OwnerOf(host);
         if (!host.Etcd.MayRun || owner == Ownership.Foreign)
@@ -251,12 +251,12 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     }
 
     // A cluster that has got a new UID since the topology was written still serves the same clients.
-    private Ownership OwnerOf(InspectedHost host)
+    private Ownership OwnerOf(HostFacts host)
     {
         Ownership owner = Cluster.Owns(host.Identity);
         return owner == Ownership.Foreign && Cluster.HasSameIdAndCa(host.Identity) ? Ownership.Unknown : owner;
     }
 
-    private bool HasToken(InspectedHost host) => EtcdIds.AreUnique(Original) && host.Etcd.Settings is { } settings
+    private bool HasToken(HostFacts host) => EtcdIds.AreUnique(Original) && host.Etcd.Settings is { } settings
         && settings["name"] == host.Member.Name && settings[MemberArguments.InitialClusterToken] == Original.InitialClusterToken;
 }

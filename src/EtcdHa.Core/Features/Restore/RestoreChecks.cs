@@ -53,7 +53,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
             };
         }
 
-        IEnumerable<InspectedHost> intact =
+        IEnumerable<HostFacts> intact =
             state.ToStop.Where(m => !state.IsRestored(m)).Select(m => state.Hosts[m.Name]).Where(host => !host.IsDamaged);
         if (RestoreRule.Refusal(context.Topology, now?.Quorum.HasQuorum == true, intact, state.SurvivorVoters) is { } refusal)
         {
@@ -65,7 +65,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
     public void RequireRestorable(RestoreState state)
     {
         EtcdSnapshot? content = state.Source.Content;
-        InspectedHost[] hosts = [.. state.Members.Select(AsPlanned)];
+        HostFacts[] hosts = [.. state.Members.Select(AsPlanned)];
         ClusterFacts facts = new(context.Topology, new(context.StagingPath), hosts, context.Clock.GetUtcNow())
         {
             Snapshots = content is null ? [] : [new(content)],
@@ -83,7 +83,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         }
 
         // The record of another restore does not count, and neither does a manifest that this restore cannot keep.
-        InspectedHost AsPlanned(EtcdMember member) => state.Hosts[member.Name] with
+        HostFacts AsPlanned(EtcdMember member) => state.Hosts[member.Name] with
         {
             Restore = state.RecordOf(member),
             UsedBytes = member == state.Source.Survivor ? state.DatabaseSize : null,

@@ -42,7 +42,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
 
         // Verify the snapshot while the hosts are inspected. If both fail, report the snapshot, regardless of which failed first.
         Task<RestoreSource> opening = Task.Run(() => _source ??= OpenSource(cancellationToken), cancellationToken);
-        Task<IReadOnlyDictionary<string, InspectedHost>> hosts = ObserveHostsAsync(cancellationToken);
+        Task<IReadOnlyDictionary<string, HostFacts>> hosts = ObserveHostsAsync(cancellationToken);
         await Task.WhenAll(opening, hosts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         RestoreSource source = await opening;
         EtcdTopology desired = request.OnlyMember is { } only
@@ -247,11 +247,11 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
     }
 
     /// <exception cref="EtcdClusterException"><c>RestoreHostUnreachable</c>: a host that is not named as lost does not answer.</exception>
-    public async Task<IReadOnlyDictionary<string, InspectedHost>> ObserveHostsAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyDictionary<string, HostFacts>> ObserveHostsAsync(CancellationToken cancellationToken)
     {
         const FactParts Parts = FactParts.Hosts | FactParts.DiskSpace | FactParts.Kubelet | FactParts.Restore | FactParts.Copies;
         EtcdTopology topology = context.Topology;
-        var found = new ConcurrentDictionary<string, InspectedHost>(StringComparer.Ordinal);
+        var found = new ConcurrentDictionary<string, HostFacts>(StringComparer.Ordinal);
         var unreachable = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         RunEvents events = context.Events with { HostFailed = (member, error) => unreachable[member.Name] = error.Message };
         await context.With(events).ForEachHostAsync(
@@ -262,7 +262,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
                 HostSession session = await (request.LostMembers.Contains(member.Name)
                     ? context.Hosts.OpenUnlessSilentAsync(member, token)
                     : context.Hosts.OpenAsync(member, token));
-                InspectedHost host = await session.QueryAsync(InspectedHost.Query(topology, member, Parts), token);
+                HostFacts host = await session.QueryAsync(HostFacts.Query(topology, member, Parts), token);
                 if (host.HasLeftControlPlane)
                 {
                     throw new EtcdHostException(EtcdError.NodeNotStacked, session.HostName, member) { Subject = member };

@@ -15,7 +15,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
 
     private ClusterIdentity Restored => context.Guard?.Facts.Identity ?? ClusterIdentity.Of(context.Topology);
 
-    private InspectedHost? Survivor => context.Guard?.Facts.Hosts.FirstOrDefault(host => host.Member.Name == source.Survivor?.Name);
+    private HostFacts? Survivor => context.Guard?.Facts.Hosts.FirstOrDefault(host => host.Member.Name == source.Survivor?.Name);
 
     /// <summary>The cluster of the data; null for a survivor that is a member of the restored cluster, or that has no data.</summary>
     public ClusterIdentity? Found => source.Content is { } snapshot ? ClusterIdentity.Of(snapshot, source.Backup)
@@ -103,7 +103,7 @@ internal sealed class RestoreOrigin(ClusterContext context, RestoreRequest reque
         return QuorumRule.IsMajority(state.Hosts.Values.Count(HasRunParent) + state.OldHosts.Empty.Count, members);
 
         // An interrupted attempt has made a blank host one of the cluster's.
-        bool HasRunParent(InspectedHost host) => context.Guard?.Facts.OwnerOf(host) == Ownership.Ours
+        bool HasRunParent(HostFacts host) => context.Guard?.Facts.OwnerOf(host) == Ownership.Ours
             && (host.Restore is null || host.ClusterId == parent.ClusterId || host.Records.Any(record => record.Revision > 0));
     }
 

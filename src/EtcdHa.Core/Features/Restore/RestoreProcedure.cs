@@ -249,7 +249,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
         long revision = state.SourceRevision;
         string newest = state.NewestKnownRevision > revision ? $", up to at least revision {state.NewestKnownRevision}" : "";
-        if (state.Source.Survivor is not { } survivor || !state.Hosts.TryGetValue(survivor.Name, out InspectedHost? host))
+        if (state.Source.Survivor is not { } survivor || !state.Hosts.TryGetValue(survivor.Name, out HostFacts? host))
         {
             return $"{(state.Source.IsSalvaged ? "what could not be salvaged, and " : "")}all writes after revision {revision}{newest}.";
         }

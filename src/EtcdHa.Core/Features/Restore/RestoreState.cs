@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Restore;
 /// restore is resumed.</param>
 /// <param name="Hosts">The hosts that can be reached, by member name.</param>
 internal sealed record RestoreState(
-    EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, InspectedHost> Hosts)
+    EtcdTopology Desired, RestoreSource Source, RestoreCa Ca, IReadOnlyDictionary<string, HostFacts> Hosts)
 {
     /// <summary>Whether the restore rolls back a cluster that has a quorum.</summary>
     public bool IsLive { get; init; }

@@ -22,7 +22,7 @@ internal sealed class ApiServerProbe(
         """.ReplaceLineEndings("\n"),
         answer => answer.Values("apiserver-log"));
 
-    private readonly HostApiServer _server = host.ApiServer!;
+    private readonly ApiServerFacts _server = host.ApiServer!;
 
     public required EtcdSshTarget Target { get; init; }
 

@@ -130,7 +130,7 @@ internal sealed class ControlPlaneReader(
                 .. Groups.Select(group => group.IsStoppedQuery),
             ],
             cancellationToken);
-        HostApiServer server = answer.Of(HostApiServer.Query);
+        ApiServerFacts server = answer.Of(ApiServerFacts.Query);
         string?[] addresses =
         [
             .. host.Addresses, server.Manifest?["advertise-address"],

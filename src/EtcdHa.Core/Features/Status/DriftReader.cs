@@ -53,7 +53,7 @@ internal sealed class DriftReader(ClusterContext context)
         // With these answers, the planner has nothing left to read from the host.
         MemberTarget target = _request.Target(member);
         IEnumerable<HostQuery> components = HostComponent.All.SelectMany(component => component.Queries(target));
-        return _system with { Needs = [.. components, MemberFacts.TextsOf(HostComponent.TextPaths(target))] };
+        return _system with { Needs = [.. components, InstallFacts.TextsOf(HostComponent.TextPaths(target))] };
     }
 
     /// <summary>Adds the drift to facts whose hosts have answered <see cref="QueryOf"/>.</summary>
@@ -69,7 +69,7 @@ internal sealed class DriftReader(ClusterContext context)
         RunEvents events = RunEvents.Silent with { HostFailed = (member, error) => failures.Enqueue($"{member}: {error.Message}") };
         try
         {
-            var planner = new ClusterPlanner(context.With(events)) { Inspected = facts.Hosts };
+            var planner = new InstallPlanner(context.With(events)) { Inspected = facts.Hosts };
             EtcdPlan? plan = (await planner.PlanAsync(_request, cancellationToken)).CompletePlan;
             return facts with { Drift = plan, DriftError = plan is null ? string.Join("; ", failures) : null };
         }
@@ -100,7 +100,7 @@ internal sealed class DriftReader(ClusterContext context)
         return facts.Unreachable.Any() ? "not all hosts could be inspected" : null;
     }
 
-    private async Task<InspectedHost> CompleteAsync(InspectedHost host, DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task<HostFacts> CompleteAsync(HostFacts host, DateTimeOffset now, CancellationToken cancellationToken)
     {
         HostAnswer answer = host.Answer!;
         MemberTarget target = _request.Target(host.Member) with { HostName = host.HostName };
@@ -114,7 +114,7 @@ internal sealed class DriftReader(ClusterContext context)
         };
     }
 
-    private async Task<(string Digest, string Tool)?> DigestAsync(InspectedHost host, CancellationToken cancellationToken)
+    private async Task<(string Digest, string Tool)?> DigestAsync(HostFacts host, CancellationToken cancellationToken)
     {
         if (host is not { Image: { } image, Kubelet: { } kubelet })
         {

@@ -32,7 +32,7 @@ internal static class StatusSummary
     /// <summary>Returns a member's state in a few words. Only a host that answers neither etcd's clients nor SSH is unreachable.</summary>
     public static string HealthOf(EtcdQuorumMember? entry, EtcdMember? member, ClusterFacts? facts)
     {
-        InspectedHost? host = member is null ? null : facts?.HostOf(member);
+        HostFacts? host = member is null ? null : facts?.HostOf(member);
         return (entry, host?.Etcd) switch
         {
             (_, { MissingMount: not null } etcd) => etcd.IsRunning ? "running without its disk" : "down, disk not mounted",

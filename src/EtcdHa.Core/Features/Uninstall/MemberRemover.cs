@@ -17,15 +17,15 @@ internal static class MemberRemover
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Inspects a host for <see cref="RemoveAsync"/> and <see cref="StopAsync"/>.</summary>
-    public static Task<InspectedHost> InspectAsync(
+    public static Task<HostFacts> InspectAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
-        => session.QueryAsync(InspectedHost.Query(topology, member, FactParts.Hosts | FactParts.Files), cancellationToken);
+        => session.QueryAsync(HostFacts.Query(topology, member, FactParts.Hosts | FactParts.Files), cancellationToken);
 
     /// <summary>Checks whether a host has anything of its member to uninstall.</summary>
-    public static bool IsPresent(EtcdTopology topology, InspectedHost host) => host.Etcd.IsRunning || host.Files.Count > 0
+    public static bool IsPresent(EtcdTopology topology, HostFacts host) => host.Etcd.IsRunning || host.Files.Count > 0
         || host.KubeletUnit!.Arguments.Contains(RemovalPaths.Of(topology, host.Member).KubeletArgument);
 
-    public static bool HasBackupTimer(InspectedHost host) => host.Files.Intersect(BackupUnits.Paths).Any();
+    public static bool HasBackupTimer(HostFacts host) => host.Files.Intersect(BackupUnits.Paths).Any();
 
     /// <summary>Stops etcd, and renames the member's data directory, certificates and kubelet configuration.</summary>
     /// <param name="wait">How long to wait for etcd to exit after its manifest is removed.</param>
@@ -34,7 +34,7 @@ internal static class MemberRemover
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time. The manifest was put back, and no other file
     /// was moved.</exception>
     public static async Task<EtcdMemberRemoval> RemoveAsync(
-        HostSession session, EtcdTopology topology, InspectedHost host, TimeSpan wait, OperationLog log,
+        HostSession session, EtcdTopology topology, HostFacts host, TimeSpan wait, OperationLog log,
         CancellationToken cancellationToken, bool onlyData = false)
     {
         RemovalPaths paths = RemovalPaths.Of(topology, host.Member);
@@ -67,7 +67,7 @@ internal static class MemberRemover
     /// to start it once more.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, so the manifest was put back.</exception>
     public static async Task<IEnumerable<EtcdStepResult>> StopAsync(
-        HostSession session, EtcdTopology topology, InspectedHost host, TimeSpan wait, OperationLog log,
+        HostSession session, EtcdTopology topology, HostFacts host, TimeSpan wait, OperationLog log,
         CancellationToken cancellationToken, bool isHealthy = false)
     {
         RemovalPaths paths = RemovalPaths.Of(topology, host.Member);

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Features.Uninstall;
 /// <summary>What was found on the hosts before their members are uninstalled.</summary>
 /// <param name="Hosts">The state of each member whose host could be inspected.</param>
 /// <param name="LeftOut">The hosts that could not be inspected, or that failed a safety check.</param>
-internal sealed record UninstallState(IReadOnlyList<InspectedHost> Hosts, IReadOnlyList<Failure> LeftOut)
+internal sealed record UninstallState(IReadOnlyList<HostFacts> Hosts, IReadOnlyList<Failure> LeftOut)
 {
     /// <summary>The quorum decision for stopping the members; null if none of them is running.</summary>
     public EtcdQuorumDecision? Effect { get; init; }
@@ -35,8 +35,8 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
 
     protected override ProcedurePlan Plan(UninstallState state)
     {
-        InspectedHost[] present = [.. state.Hosts.Where(host => MemberRemover.IsPresent(Topology, host))];
-        InspectedHost[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
+        HostFacts[] present = [.. state.Hosts.Where(host => MemberRemover.IsPresent(Topology, host))];
+        HostFacts[] empty = [.. present.Where(host => Context.Guard?.MembersWithoutData.Contains(host.Member) == true)];
         string effect = state.Effect is null ? "" : $" ({state.EffectText})";
         return new($"Uninstall members of {Topology}. Files are renamed, not deleted{effect}",
         [
@@ -64,7 +64,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
             Lock = state.MustKeepQuorum ? null : token => Context.LockReachableAsync([.. present.Select(host => host.Member)], token),
         };
 
-        Phase Remove(string id, string description, InspectedHost[] hosts) => new(id, description)
+        Phase Remove(string id, string description, HostFacts[] hosts) => new(id, description)
         {
             Pending = [.. hosts.SelectMany(ChangesOf)],
             Apply = token => RemoveAsync(hosts, state.EffectText, token),
@@ -73,7 +73,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
 
     protected override async Task<UninstallState> ObserveAsync(CancellationToken cancellationToken)
     {
-        ConcurrentDictionary<EtcdMember, InspectedHost> found = new();
+        ConcurrentDictionary<EtcdMember, HostFacts> found = new();
         ConcurrentQueue<Failure> leftOut = [];
         await Context.With(Context.Events with { HostFailed = (member, error) => leftOut.Enqueue(new(error, member)) }).ForEachHostAsync(
             request.Targets, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
@@ -94,7 +94,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         };
     }
 
-    private EtcdPhaseChange[] ChangesOf(InspectedHost host)
+    private EtcdPhaseChange[] ChangesOf(HostFacts host)
     {
         RemovalPaths paths = RemovalPaths.Of(Topology, host.Member);
         return
@@ -109,11 +109,11 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         ];
     }
 
-    private async Task<InspectedHost> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
+    private async Task<HostFacts> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         Context.Events.Progress(member, "Inspecting");
         HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
-        InspectedHost host = await MemberRemover.InspectAsync(session, Topology, member, cancellationToken);
+        HostFacts host = await MemberRemover.InspectAsync(session, Topology, member, cancellationToken);
         if (NextStartRule.ForRemoval(session.HostName, Topology, member, host.Etcd) is { } refusal)
         {
             throw refusal;
@@ -122,7 +122,7 @@ internal sealed class UninstallProcedure(ClusterContext context, UninstallReques
         return host;
     }
 
-    private Task RemoveAsync(InspectedHost[] hosts, string effect, CancellationToken cancellationToken) => Context.OnHostsAsync(
+    private Task RemoveAsync(HostFacts[] hosts, string effect, CancellationToken cancellationToken) => Context.OnHostsAsync(
         hosts.Select(host => host.Member),
         async (member, session, token) =>
         {

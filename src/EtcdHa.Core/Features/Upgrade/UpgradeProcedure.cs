@@ -138,7 +138,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return state;
         }
 
-        EtcdPlan? plan = (await new ClusterPlanner(Context).PlanAsync(Install(state, first), cancellationToken)).CompletePlan;
+        EtcdPlan? plan = (await new InstallPlanner(Context).PlanAsync(Install(state, first), cancellationToken)).CompletePlan;
         bool changesNoMember = plan is { IsEmpty: true } && upgrade.Hops.Count == 1 && _held is null;
         bool isTopologyCurrent = (first.ImageTag, first.KubernetesVersion) == (Topology.ImageTag, Topology.KubernetesVersion);
         bool mayBeUpToDate = changesNoMember && !Context.Staging.IsDowngrading && isTopologyCurrent;

@@ -85,8 +85,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         HostSession session, IReadOnlyList<HostQuery> queries, CancellationToken cancellationToken)
         => ObserveAsync(
             session,
-            [HostApiServer.Query, .. queries],
-            reply => CertificateFile.OfApiServer(place.Topology.ControlPlaneCertificatesDirectory, reply?.Of(HostApiServer.Query).Manifest),
+            [ApiServerFacts.Query, .. queries],
+            reply => CertificateFile.OfApiServer(
+                place.Topology.ControlPlaneCertificatesDirectory, reply?.Of(ApiServerFacts.Query).Manifest),
             _ => null,
             cancellationToken);
 

@@ -19,7 +19,7 @@ internal sealed class SnapshotFileBatch(string activity, Func<string, string> ta
     public void Add(PSCmdlet cmdlet, string given, bool areEncrypted) => cmdlet.Attempt(given, () =>
     {
         string found = FilePaths.Existing(cmdlet, given, literal: true)[0];
-        foreach (string path in SnapshotFiles.At(found, areEncrypted).Where(file => file == found || IsPending(file)))
+        foreach (string path in SnapshotSearch.At(found, areEncrypted).Where(file => file == found || IsPending(file)))
         {
             if (cmdlet.ConfirmChange(targetOf(path), activity))
             {

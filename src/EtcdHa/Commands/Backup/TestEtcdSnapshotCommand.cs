@@ -160,7 +160,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         foreach (string path in literal ? LiteralPath : Path)
         {
             int before = _files.Count;
-            this.Attempt(path, () => _files.AddRange(FilePaths.Existing(this, path, literal).SelectMany(one => SnapshotFiles.At(one))));
+            this.Attempt(path, () => _files.AddRange(FilePaths.Existing(this, path, literal).SelectMany(one => SnapshotSearch.At(one))));
             if (_files.Count == before)
             {
                 Verdict!.MarkIncomplete();

@@ -51,7 +51,7 @@ public sealed class GetEtcdPlanCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        var planner = new ClusterPlanner(cluster.Context);
+        var planner = new InstallPlanner(cluster.Context);
         PlanningResult planned = await planner.PlanAsync(cluster.Request(new() { StaleData = StaleData }), cancellationToken);
         if (planned.CompletePlan is not { } plan)
         {

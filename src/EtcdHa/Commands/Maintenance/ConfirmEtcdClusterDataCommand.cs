@@ -70,9 +70,9 @@ public sealed class ConfirmEtcdClusterDataCommand : ProcedureCommand
     {
         string[] paths = [.. BackupPath.SelectMany(path => FilePaths.Existing(this, path, literal: false))];
         _backups = [.. _backups.UnionBy(paths.SelectMany(BackupFiles.FindIn), backup => backup.Path)];
-        IEnumerable<string> others = SnapshotFiles.OthersIn(paths, _backups);
+        IEnumerable<string> others = SnapshotSearch.OthersIn(paths, _backups);
         _snapshots =
-            [.. _snapshots, .. SnapshotFiles.Read(others, file => WriteVerbose($"{file.Path}: {file.Reason}"), CancellationToken.None)];
+            [.. _snapshots, .. SnapshotSearch.Read(others, file => WriteVerbose($"{file.Path}: {file.Reason}"), CancellationToken.None)];
     }
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)

@@ -83,7 +83,7 @@ public sealed class CompareEtcdSnapshotCommand : ClusterCommand
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Collect() => _files.AddRange(SnapshotFiles.At(FilePaths.Existing(this, Path, literal: true)[0]));
+    private protected override void Collect() => _files.AddRange(SnapshotSearch.At(FilePaths.Existing(this, Path, literal: true)[0]));
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {

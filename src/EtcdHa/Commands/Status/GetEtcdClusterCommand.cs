@@ -167,7 +167,7 @@ public sealed class GetEtcdClusterCommand : ClusterCommand
             Parts = SkipHostCheck ? parts & ~FactParts.OverSsh : parts,
             Backups = _givenPaths.Count > 0 ? _backups : null,
             BackupFolder = _backupPaths.Find(Directory.Exists),
-            OtherFiles = SnapshotFiles.OthersIn(_backupPaths, _backups),
+            OtherFiles = SnapshotSearch.OthersIn(_backupPaths, _backups),
             Snapshots =
             [
                 .. from backup in _backups

@@ -234,7 +234,7 @@ internal static class Casebook
         },
     });
 
-    public static ClusterFacts WithFirstHost(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+    public static ClusterFacts WithFirstHost(ClusterFacts facts, Func<HostFacts, HostFacts> change)
         => facts.WithHosts(host => host == facts.Hosts[0] ? change(host) : host);
 
     private static ClusterFacts MovedAside()
@@ -285,7 +285,7 @@ internal static class Casebook
         Healthy.Topology.Members.Skip(1).Select(member => new HostCause(
             PeerCertificateRejected, member, "its peer certificate is rejected by infra0", $"Issue a peer certificate for {member}.", [])));
 
-    // CheckedHost has the real texts.
+    // CauseChecks has the real texts.
     private static ClusterFacts OtherCauses() => WithCauses(
         External(Up, Up, Exited),
         from id in (EtcdFindingId[])

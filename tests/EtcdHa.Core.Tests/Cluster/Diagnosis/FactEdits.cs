@@ -37,14 +37,14 @@ internal static class FactEdits
         return running.With(running.View with { Quorum = silent, Leader = null }) with { Comparison = [] };
     }
 
-    public static ClusterFacts WithLastHost(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+    public static ClusterFacts WithLastHost(ClusterFacts facts, Func<HostFacts, HostFacts> change)
         => WithHosts(facts, host => host == facts.Hosts[^1] ? change(host) : host);
 
-    public static ClusterFacts WithHosts(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+    public static ClusterFacts WithHosts(ClusterFacts facts, Func<HostFacts, HostFacts> change)
         => (facts with { Hosts = [.. facts.Hosts.Select(change)] }).With(facts.View);
 
     // etcd runs on all hosts, but no member responds.
-    public static ClusterFacts WithoutClusterId(EtcdManager manager, Func<InspectedHost, InspectedHost> change)
+    public static ClusterFacts WithoutClusterId(EtcdManager manager, Func<HostFacts, HostFacts> change)
     {
         EtcdTopology topology = Healthy.Topology with { ClusterId = null, ManagedBy = manager };
         return new ClusterFacts(topology, Healthy.Staged, [.. Healthy.Hosts.Select(change)], Healthy.Now)

@@ -404,7 +404,7 @@ public sealed class FindingTests
     {
         ClusterFacts removed = ModelFacts.Of(new([Up, Up, Up with { Role = Role.Removed }]));
         var record = new MemberChangeRecord(MemberAction.Repair, "infra2", "10.0.0.66");
-        InspectedHost Recording(InspectedHost host) => host with { Operations = [record] };
+        HostFacts Recording(HostFacts host) => host with { Operations = [record] };
 
         Assert.Equal(EtcdActionCondition.ChangedElsewhere, ConditionOf(WithLastHost(removed, Recording)));
         Assert.Equal(EtcdActionCondition.None, ConditionOf(WithHosts(removed, Recording)));

@@ -20,12 +20,12 @@ internal static class KubernetesCases
     private static readonly KubernetesUse Used = new(HasData: true, [Address], [Address], [Address]);
     private static readonly KubernetesUse Idle = Used with { Leases = [] };
 
-    private static readonly HostApiServer Running = new(
+    private static readonly ApiServerFacts Running = new(
         ApiServerManifest.Read(ApiServerManifestTests.OfKubeadm), ApiServerManifestTests.OfKubeadm, PathState.Absent, [new(1, 1, [])],
         true);
 
-    private static readonly HostApiServer Exited = Running with { Processes = [] };
-    private static readonly HostApiServer Absent = Exited with { Manifest = null, Text = "" };
+    private static readonly ApiServerFacts Exited = Running with { Processes = [] };
+    private static readonly ApiServerFacts Absent = Exited with { Manifest = null, Text = "" };
 
     public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
     {
@@ -66,7 +66,7 @@ internal static class KubernetesCases
         }),
 
         ["kubernetes: a backup of the manifest is in its folder"]
-            = () => With(Idle, Host(Exited with { OtherManifest = HostApiServer.Path + ".bak" }, Down)),
+            = () => With(Idle, Host(Exited with { OtherManifest = ApiServerFacts.Path + ".bak" }, Down)),
         ["kubernetes: the administrator has no permissions"]
             = () => With(Used, Host(Running, Down with { IsForbidden = true, Problem = "Error from server (Forbidden)" })),
         ["healthy: rejected certificates before a restart"] = () => Logging([.. Rejections("10.0.0.7"), new(LogEventKind.Start, default)]),
@@ -103,7 +103,7 @@ internal static class KubernetesCases
     private static ApiServerAnswers Behind(bool isOfCluster)
         => Working with { Endpoints = [new(Balancer, null) { IsOfCluster = isOfCluster }] };
 
-    private static ControlPlaneCheck Host(HostApiServer server, ApiServerAnswers? answers)
+    private static ControlPlaneCheck Host(ApiServerFacts server, ApiServerAnswers? answers)
         => new("cp0", []) { Addresses = [Address], ApiServer = server, Answers = answers };
 
     private static ClusterFacts Held(ListedObjects objects, ApiServerAnswers? answers = null)

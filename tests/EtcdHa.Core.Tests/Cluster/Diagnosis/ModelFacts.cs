@@ -35,11 +35,11 @@ internal static class ModelFacts
     private static readonly Dictionary<(string, string), PlacedCertificate> ForeignLeaves = Issue(OtherCa, Make.Now);
 
     private static readonly ConcurrentDictionary<(int, Data, bool), EtcdTopology> Topologies = new();
-    private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation, bool), InspectedHost> Hosts = new();
+    private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation, bool), HostFacts> Hosts = new();
 
     /// <param name="model">The true state.</param>
     /// <param name="change">Changes each host in a way that the model cannot express.</param>
-    public static ClusterFacts Of(ModelCluster model, Func<InspectedHost, InspectedHost>? change = null)
+    public static ClusterFacts Of(ModelCluster model, Func<HostFacts, HostFacts>? change = null)
     {
         EtcdTopology topology = TopologyOf(model, model.Expected);
         int[] reachable = [.. model.Indexes.Where(i => model.Hosts[i].IsReachable)];
@@ -57,7 +57,7 @@ internal static class ModelFacts
             Leaves = model.Workstation == Workstation.OldCertificates ? OldLeaves : Leaves,
         };
         ClusterView view = ViewOf(model, topology);
-        IEnumerable<InspectedHost> hosts = reachable.Select(i => WithTrouble(model.Hosts[i], hasBreak, HostOf(model, i) with
+        IEnumerable<HostFacts> hosts = reachable.Select(i => WithTrouble(model.Hosts[i], hasBreak, HostOf(model, i) with
         {
             FreeBytes = 10L << 30,
             IsControlPlaneStopped = model.Hosts[i].IsControlPlaneStopped,
@@ -126,7 +126,7 @@ internal static class ModelFacts
         Stops = [member.Name],
     };
 
-    private static InspectedHost WithTrouble(ModelHost model, bool hasBreak, InspectedHost host)
+    private static HostFacts WithTrouble(ModelHost model, bool hasBreak, HostFacts host)
     {
         host = model.RunsEmpty || model.Trouble == Trouble.StartedEmpty
             ? host with { Position = new(FewWrites, 10, 1), HasUidKey = false }
@@ -178,7 +178,7 @@ internal static class ModelFacts
         return index == 0 ? manifest.Replace("    - --initial-cluster-state=existing\n", "", StringComparison.Ordinal) : manifest;
     }
 
-    private static InspectedHost HostOf(ModelCluster model, int index)
+    private static HostFacts HostOf(ModelCluster model, int index)
     {
         Pod etcd = model.IsRejected(index) ? Pod.Exited : model.Hosts[index].Pod;
         return Hosts.GetOrAdd(
@@ -186,7 +186,7 @@ internal static class ModelFacts
             _ => Inspect(model, index, etcd));
     }
 
-    private static InspectedHost Inspect(ModelCluster model, int index, Pod etcd)
+    private static HostFacts Inspect(ModelCluster model, int index, Pod etcd)
     {
         EtcdMember member = Members[index];
         Data data = model.Hosts[index].Data;

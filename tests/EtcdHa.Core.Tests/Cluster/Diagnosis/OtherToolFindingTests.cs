@@ -169,7 +169,7 @@ public sealed class OtherToolFindingTests
         Assert.Equal(!isDataFound, steps.Any(step => step.Description.Contains("again into a new folder", StringComparison.Ordinal)));
     }
 
-    private static ClusterFacts Stacked(ModelHost[] hosts, Func<InspectedHost, InspectedHost>? change = null)
+    private static ClusterFacts Stacked(ModelHost[] hosts, Func<HostFacts, HostFacts>? change = null)
         => ModelFacts.Of(new ModelCluster(hosts).Stacked(), change);
 
     private static IReadOnlyList<EtcdAction> Steps(ClusterFacts facts) => ClusterStatus.Of(facts).NextSteps;

@@ -85,7 +85,7 @@ public sealed class UnfinishedRestoreTests
             status.NextSteps, step => step.Description.Contains(StoppedControlPlane.RestoreFolder, StringComparison.Ordinal));
     }
 
-    private static Func<InspectedHost, InspectedHost> Recording(Func<RestoreRecord, RestoreRecord> change)
+    private static Func<HostFacts, HostFacts> Recording(Func<RestoreRecord, RestoreRecord> change)
         => host => host with { Restore = change(host.Restore!) };
 
     private static IEnumerable<EtcdActionCondition> Conditions(ClusterFacts facts)

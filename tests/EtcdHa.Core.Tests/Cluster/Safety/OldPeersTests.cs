@@ -62,7 +62,7 @@ public sealed class OldPeersTests
     private static (string Host, bool MayBeSilent) PeerOf(ClusterFacts facts)
         => OldPeers.Of(facts, Restore(facts)).Select(peer => (peer.Url.Host, peer.MayBeSilent)).Single();
 
-    private static ClusterFacts Facts(ModelHost host, Func<InspectedHost, InspectedHost>? change = null)
+    private static ClusterFacts Facts(ModelHost host, Func<HostFacts, HostFacts>? change = null)
     {
         ClusterFacts facts = ModelFacts.Of(new([host]), change);
         SavedSnapshot saved = facts.Snapshots[0];

@@ -21,7 +21,7 @@ public sealed partial class SafetyRulesTests
     [InlineData(OwnUid, "c", false, "Member")]
     public void The_UID_decides_the_role_of_a_host_whatever_its_cluster_ID_and_CA(string uid, string id, bool hasSameCa, string expected)
     {
-        InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = [new(new(id), uid, 5)] };
+        HostFacts host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = [new(new(id), uid, 5)] };
         host = hasSameCa ? host : WithCa(WithLeaf(host, Make.Now.AddHours(1)), OtherCa());
 
         Assert.Equal(expected, $"{Facts(Prod, host).RoleOf(host)}");
@@ -30,7 +30,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_host_with_the_same_name_and_CA_but_no_record_is_not_taken_for_a_member()
     {
-        InspectedHost host = WithLeaf(Host(Prod, 0, clusterId: 0xB), Make.Now.AddHours(1));
+        HostFacts host = WithLeaf(Host(Prod, 0, clusterId: 0xB), Make.Now.AddHours(1));
 
         Assert.Equal("HostBelongsToOtherCluster", Refusal(With(WithQuorum(Facts(Prod)), host), UninstallCluster));
     }
@@ -38,8 +38,8 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_host_that_missed_a_restore_is_recognized_by_the_records_of_the_other_hosts()
     {
-        InspectedHost missed = WithCa(WithLeaf(Host(Prod, 0, clusterId: 0xB), Make.Now.AddHours(1)), OtherCa());
-        InspectedHost restored = Host(Prod, 1) with { Records = [new(new("b"), OwnUid, 0), new(new("c"), OwnUid, 9)] };
+        HostFacts missed = WithCa(WithLeaf(Host(Prod, 0, clusterId: 0xB), Make.Now.AddHours(1)), OtherCa());
+        HostFacts restored = Host(Prod, 1) with { Records = [new(new("b"), OwnUid, 0), new(new("c"), OwnUid, 9)] };
 
         Assert.Equal(HostRole.Leftover, Facts(Prod, missed, restored).RoleOf(missed));
         Assert.Equal(HostRole.Foreign, Facts(Prod, missed with { Records = [new(new("b"), OtherUid, 1)] }, restored).RoleOf(
@@ -49,7 +49,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_member_that_missed_the_acceptance_of_a_data_loss_stays_a_member()
     {
-        InspectedHost missed = Host(Prod, 0) with { Records = [new(new("c"), OtherUid, 9)] };
+        HostFacts missed = Host(Prod, 0) with { Records = [new(new("c"), OtherUid, 9)] };
 
         Assert.Equal(HostRole.Member, Facts(Prod, missed, Host(Prod, 1) with { Records = [new(new("c"), OwnUid, 2)] }).RoleOf(missed));
     }
@@ -57,7 +57,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void An_old_record_does_not_identify_a_host_that_was_reused_by_hand()
     {
-        InspectedHost reused = Foreign(0) with { Records = [new(new("c"), OwnUid, 9)] };
+        HostFacts reused = Foreign(0) with { Records = [new(new("c"), OwnUid, 9)] };
 
         Assert.Equal(HostRole.Foreign, Facts(Prod, reused).RoleOf(reused));
     }
@@ -66,7 +66,7 @@ public sealed partial class SafetyRulesTests
     public void A_later_cluster_with_the_default_token_on_the_same_addresses_is_not_uninstalled()
     {
         EtcdTopology retired = Prod with { InitialClusterToken = null };
-        InspectedHost[] later = [.. retired.Members.Select((_, i) => WithCa(WithLeaf(Host(retired, i), Make.Now.AddHours(1)), OtherCa()))];
+        HostFacts[] later = [.. retired.Members.Select((_, i) => WithCa(WithLeaf(Host(retired, i), Make.Now.AddHours(1)), OtherCa()))];
 
         Assert.Equal("HostBelongsToOtherCluster", Refusal(Facts(retired, later), UninstallCluster));
     }
@@ -76,7 +76,7 @@ public sealed partial class SafetyRulesTests
     [InlineData(OtherUid, "Foreign")]
     public void A_wiped_host_with_the_same_CA_and_another_token_is_judged_by_its_records(string uid, string expected)
     {
-        InspectedHost wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1)) with
+        HostFacts wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1)) with
         {
             Records = [new(new("b"), uid, 9)],
         };
@@ -87,7 +87,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_topology_without_a_UID_gets_the_one_that_is_recorded_for_its_cluster_ID()
     {
-        InspectedHost host = Host(Three, 0) with { Records = [new(new("a"), OtherUid, 1), new(new("c"), OwnUid, 9)] };
+        HostFacts host = Host(Three, 0) with { Records = [new(new("a"), OtherUid, 1), new(new("c"), OwnUid, 9)] };
 
         Assert.Equal(OwnUid, Facts(Three, host).Identity.Uid);
         Assert.Equal(["c"], Facts(Three, host).Identity.ClusterIds);
@@ -117,7 +117,7 @@ public sealed partial class SafetyRulesTests
         EtcdTopology plain = Prod with { InitialClusterToken = null, ClusterId = null };
         plain = plain with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(plain)) };
         ClusterIdentity snapshot = ClusterIdentity.Of(SnapshotOf(token: null), null);
-        InspectedHost host =
+        HostFacts host =
             Edit(Host(plain, 0), e => e with { DataIds = new(EtcdIds.MemberId(plain, plain.Members[0]), EtcdIds.ClusterId(plain)) });
 
         Assert.Equal((Ownership.Unknown, plain.ClusterId), (Facts(plain, host).Identity.Owns(snapshot), snapshot.Name));
@@ -209,7 +209,7 @@ public sealed partial class SafetyRulesTests
     [InlineData("b", null, false)]
     public void Only_the_member_IDs_on_hosts_of_this_cluster_identify_the_cluster(string id, string? uid, bool expected)
     {
-        InspectedHost host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = uid is null ? [] : [new(new(id), uid, 5)] };
+        HostFacts host = Host(Prod, 0, Convert.ToUInt64(id, 16)) with { Records = uid is null ? [] : [new(new(id), uid, 5)] };
 
         Assert.Equal(expected, Facts(Prod, host).Identity.UniqueValues.Contains(host.MemberId));
     }
@@ -217,8 +217,8 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_wiped_host_with_the_same_CA_and_no_record_could_join_the_cluster()
     {
-        InspectedHost wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1));
-        InspectedHost recorded = wiped with { Records = [new(new("b"), OtherUid, 9)] };
+        HostFacts wiped = WithLeaf(Host(Prod with { InitialClusterToken = "other" }, 0, clusterId: null), Make.Now.AddHours(1));
+        HostFacts recorded = wiped with { Records = [new(new("b"), OtherUid, 9)] };
 
         Assert.Equal(HostRole.Empty, Facts(Prod, wiped).RoleOf(wiped));
         Assert.Equal(HostRole.Empty, Facts(Three, recorded).RoleOf(recorded));
@@ -232,7 +232,7 @@ public sealed partial class SafetyRulesTests
     [InlineData("1 c c", 0)]
     public void Hosts_that_each_have_another_cluster_ID_are_separate_clusters(string ids, int expected)
     {
-        InspectedHost[] hosts = [.. ids.Split(' ').Select((id, i) => Host(Prod, i, Convert.ToUInt64(id, 16)))];
+        HostFacts[] hosts = [.. ids.Split(' ').Select((id, i) => Host(Prod, i, Convert.ToUInt64(id, 16)))];
 
         Assert.Equal(expected, Facts(Prod, hosts).SeparateClusters.Count);
     }

@@ -47,7 +47,7 @@ public sealed partial class SafetyRulesTests
     public void An_unfinished_migration_refuses_everything_that_stops_starts_or_replaces_a_stacked_member()
     {
         EtcdTopology stacked = Three with { ManagedBy = EtcdManager.Kubeadm };
-        InspectedHost recorded = Host(stacked, 0) with { Operations = [new MigrationRecord(["new0=10.0.1.1"])] };
+        HostFacts recorded = Host(stacked, 0) with { Operations = [new MigrationRecord(["new0=10.0.1.1"])] };
         ClusterFacts facts = WithQuorum(Facts(stacked, recorded, Host(stacked, 1), Host(stacked, 2)));
 
         Assert.All(
@@ -65,9 +65,9 @@ public sealed partial class SafetyRulesTests
     public void A_manifest_without_a_cluster_state_counts_as_new_and_does_not_block_the_other_nodes(string flag, string? expected)
     {
         EtcdTopology stacked = Three with { ManagedBy = EtcdManager.Kubeadm };
-        InspectedHost first = Host(stacked with { Members = [stacked.Members[0]] }, 0, clusterId: null);
+        HostFacts first = Host(stacked with { Members = [stacked.Members[0]] }, 0, clusterId: null);
         string manifest = first.Etcd.Manifest!.Replace("    - --initial-cluster-state=existing\n", flag, StringComparison.Ordinal);
-        InspectedHost wiped = first with { Etcd = first.Etcd with { All = [], Own = [], Manifest = manifest } };
+        HostFacts wiped = first with { Etcd = first.Etcd with { All = [], Own = [], Manifest = manifest } };
         ClusterFacts facts = Facts(stacked, wiped, Host(stacked, 1), Host(stacked, 2));
 
         Assert.Equal(expected, Refusal(facts, Operate, 0));

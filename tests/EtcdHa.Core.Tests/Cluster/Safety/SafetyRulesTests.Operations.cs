@@ -66,9 +66,9 @@ public sealed partial class SafetyRulesTests
     public void A_host_with_other_data_than_its_member_is_not_changed()
     {
         const string Mismatch = "HostIdentityMismatch";
-        InspectedHost leftover = Host(Three, 2, clusterId: 0xB);
-        InspectedHost swapped = Host(Three, 2) with { Etcd = Host(Three, 1).Etcd };
-        InspectedHost replaced = Edit(Host(Three, 2), e => e with { DataIds = new WalMetadata(9, ClusterId) });
+        HostFacts leftover = Host(Three, 2, clusterId: 0xB);
+        HostFacts swapped = Host(Three, 2) with { Etcd = Host(Three, 1).Etcd };
+        HostFacts replaced = Edit(Host(Three, 2), e => e with { DataIds = new WalMetadata(9, ClusterId) });
 
         AssertRefuses(
             HostIdentityRule.Refusal, With(Healthy(), Foreign(2)), "HostBelongsToOtherCluster", AllBut(RemoveMember, RepairMember));
@@ -88,7 +88,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_refused_host_is_described_by_what_is_known_about_it()
     {
-        InspectedHost noData = Edit(Foreign(2), e => e with { DataIds = null });
+        HostFacts noData = Edit(Foreign(2), e => e with { DataIds = null });
 
         Assert.Contains("member infra2 (member ID 3, cluster ID b).", Text(HostIdentityRule.OfForeignHost(Healthy(), Foreign(2))));
         Assert.Contains("member 3 (member ID 3,", Text(HostIdentityRule.OfForeignHost(Healthy(), Uninstalled(Foreign(2)))));
@@ -98,7 +98,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_role_of_a_host_with_the_data_of_another_cluster_depends_on_who_uses_it()
     {
-        InspectedHost renewed = WithLeaf(Host(Three, 2, clusterId: 0xB), Make.Now.AddHours(1));
+        HostFacts renewed = WithLeaf(Host(Three, 2, clusterId: 0xB), Make.Now.AddHours(1));
         ClusterFacts facts = Healthy();
         EtcdTopology first = Three with { ClusterId = null };
         ClusterFacts unbuilt = Facts(first, Empty(first, 0));
@@ -118,7 +118,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_role_of_a_host_without_data_depends_on_its_manifest_and_certificates()
     {
-        InspectedHost other = Host(Three with { InitialClusterToken = "other" }, 2, clusterId: null);
+        HostFacts other = Host(Three with { InitialClusterToken = "other" }, 2, clusterId: null);
         ClusterFacts facts = Healthy();
         ClusterFacts withoutToken = facts with { Topology = Three with { IsTokenGenerated = true }, Staged = new("/staging") };
 
@@ -153,7 +153,7 @@ public sealed partial class SafetyRulesTests
         EtcdTopology first = Three with { ClusterId = null }, other = first with { InitialClusterToken = "other" };
         EtcdTopology plain = first with { InitialClusterToken = null }, lost = plain with { IsTokenGenerated = true };
         ulong computed = EtcdIds.ClusterId(first);
-        static InspectedHost Misnamed(EtcdTopology topology) => Host(topology, 0) with { Etcd = Host(topology, 1).Etcd };
+        static HostFacts Misnamed(EtcdTopology topology) => Host(topology, 0) with { Etcd = Host(topology, 1).Etcd };
 
         Assert.Equal("c", Facts(first, Host(first, 0, clusterId: 0xB), Host(first, 1), Host(first, 2)).ClusterId);
         Assert.Equal("c", Facts(Three, Host(Three, 0, clusterId: 0xB)).ClusterId);
@@ -183,7 +183,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_dangers_of_the_next_start_are_checked_before_an_operation_begins()
     {
-        InspectedHost host = Host(Three, 2);
+        HostFacts host = Host(Three, 2);
         ClusterFacts node = With(Healthy(), Edit(host, e => e with { Kubeconfig = "/etc/kubernetes/kubelet.conf" }));
         ClusterFacts forced = With(Healthy(), Host(Three with { ExtraArgs = [new("force-new-cluster", "true")] }, 2));
         ClusterFacts elsewhere = With(Healthy(), Host(Three with { DataDirectory = "/data" }, 2));
@@ -204,7 +204,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_topology_from_before_a_restore_is_stale()
     {
-        InspectedHost[] restored = [.. Enumerable.Range(0, 3).Select(i => Host(Three, i, clusterId: 0xB))];
+        HostFacts[] restored = [.. Enumerable.Range(0, 3).Select(i => Host(Three, i, clusterId: 0xB))];
         ClusterFacts two = With(Facts(Three), restored[1], restored[2]);
         ClusterFacts split = Facts(Three, Host(Three, 0, clusterId: 0xA), restored[1], restored[2]);
 
@@ -267,8 +267,8 @@ public sealed partial class SafetyRulesTests
     {
         ClusterOperation[] copying = [Install, CopyFiles, ReplaceFiles, Upgrade, AddMember, RepairMember, ChangeMember, Restore];
         DateTimeOffset later = Make.Now.AddHours(1);
-        InspectedHost host = Host(Three, 0), renewed = WithLeaf(host, later);
-        InspectedHost withSan = WithCertificate(host, Peer, Leaf(host.Member with { PeerCertSans = ["etcd.example.com"] }, later));
+        HostFacts host = Host(Three, 0), renewed = WithLeaf(host, later);
+        HostFacts withSan = WithCertificate(host, Peer, Leaf(host.Member with { PeerCertSans = ["etcd.example.com"] }, later));
         using IssuingCa issuer = Make.Issuer(Ca);
         PemWithKey otherKey = CertificateFactory.CreateLeaf(Make.Profile(Peer), issuer, EtcdKeyAlgorithm.EcdsaP384, later, Make.Year);
 
@@ -322,7 +322,7 @@ public sealed partial class SafetyRulesTests
     public void The_version_of_the_topology_is_compared_with_the_newest_member()
     {
         ClusterOperation[] writing = [Install, AddMember, RepairMember, ChangeMember, Restore, Migrate];
-        InspectedHost patched = Host(Three with { ImageTag = "3.5.30-0" }, 0);
+        HostFacts patched = Host(Three with { ImageTag = "3.5.30-0" }, 0);
         ClusterFacts facts = With(Healthy(), patched);
 
         ClusterOperation[] exceptItsRepair = [.. writing.Except([RepairMember])];
@@ -339,7 +339,7 @@ public sealed partial class SafetyRulesTests
     public void An_unfinished_restore_allows_only_the_operations_that_finish_or_abandon_it()
     {
         ulong restoredId = EtcdIds.ClusterId(Three with { InitialClusterToken = "token", ClusterId = null });
-        InspectedHost started = Marked(Host(Three, 0, restoredId), hasStarted: true);
+        HostFacts started = Marked(Host(Three, 0, restoredId), hasStarted: true);
         ClusterFacts facts = Facts(Three, started, Marked(Host(Three, 1, restoredId)), Host(Three, 2));
 
         AssertRefuses(UnfinishedRule.OfRestore, facts, "RestoreUnfinished", AllBut(Restore, UninstallCluster, Auxiliary));
@@ -354,7 +354,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_files_of_a_restore_are_removable_once_the_cluster_has_a_quorum_and_all_manifests()
     {
-        InspectedHost marked = Marked(Host(Three, 0));
+        HostFacts marked = Marked(Host(Three, 0));
 
         Assert.Equal([marked], UnfinishedRule.WithFinishedRestore(With(Healthy(), marked)));
         Assert.Empty(UnfinishedRule.WithFinishedRestore(With(Facts(Three), marked)));
@@ -365,7 +365,7 @@ public sealed partial class SafetyRulesTests
     public void An_unfinished_CA_rotation_needs_its_staging_folder()
     {
         ClusterFacts facts = Healthy();
-        InspectedHost both = WithCa(Host(Three, 0), new(Ca.Pem + OtherCa().Pem, Make.Now));
+        HostFacts both = WithCa(Host(Three, 0), new(Ca.Pem + OtherCa().Pem, Make.Now));
         ClusterFacts elsewhere = With(facts, Recording(both, OperationKind.CaRotation));
 
         AssertRefuses(
@@ -381,7 +381,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_CA_rotation_whose_staging_folder_is_lost_is_abandoned_only_on_request()
     {
-        InspectedHost both = WithCa(Host(Three, 0), new(Ca.Pem + OtherCa().Pem, Make.Now));
+        HostFacts both = WithCa(Host(Three, 0), new(Ca.Pem + OtherCa().Pem, Make.Now));
         ClusterFacts facts = With(Healthy(), Recording(both, OperationKind.CaRotation)) with { Staged = new("/staging") };
 
         AssertRefuses(UnfinishedRule.OfOthers, facts, Unfinished, AllButRoutineAnd(ScheduleBackups));
@@ -422,7 +422,7 @@ public sealed partial class SafetyRulesTests
     public void An_unfinished_member_change_allows_the_commands_that_finish_it()
     {
         ClusterOperation[] allowed = [AddMember, RemoveMember, RepairMember, Restore, Migrate];
-        InspectedHost recording = Recording(Host(Three, 0), OperationKind.MemberChange);
+        HostFacts recording = Recording(Host(Three, 0), OperationKind.MemberChange);
         ClusterFacts learner = WithEntry(Healthy(), 2, e => e with { IsLearner = true });
         ClusterFacts grown = Healthy() with { MemberList = WithQuorum(Facts(Cluster(4))).MemberList };
 
@@ -439,11 +439,11 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_rules_are_applied_in_order()
     {
-        InspectedHost node = Edit(Host(Three, 0), e => e with { Kubeconfig = "/etc/kubernetes/kubelet.conf" });
+        HostFacts node = Edit(Host(Three, 0), e => e with { Kubeconfig = "/etc/kubernetes/kubelet.conf" });
         ClusterFacts wiped = Facts(Three, Host(Three, 0), Empty(Three, 1), Empty(Three, 2));
         ClusterFacts learner = WithEntry(Healthy(), 2, e => e with { IsLearner = true });
         ClusterFacts rotating = learner with { Staged = learner.Staged with { IsRotatingCa = true } };
-        InspectedHost old = Host(Three with { ImageTag = "3.4.23-0" }, 1);
+        HostFacts old = Host(Three with { ImageTag = "3.4.23-0" }, 1);
 
         Assert.Equal("RestoreUnfinished", Refusal(Facts(Three, Marked(Host(Three, 0, clusterId: 0xB))), Install));
         Assert.Equal(Stale, Refusal(Facts(Three, Host(Three, 0, clusterId: 0xB)), Install));
@@ -485,34 +485,34 @@ public sealed partial class SafetyRulesTests
 
     private static ClusterFacts Healthy() => WithQuorum(Facts(Three));
 
-    private static ClusterFacts With(ClusterFacts facts, params InspectedHost[] hosts)
+    private static ClusterFacts With(ClusterFacts facts, params HostFacts[] hosts)
         => facts with { Hosts = [.. facts.Hosts.Select(old => hosts.FirstOrDefault(h => h.Member.Name == old.Member.Name) ?? old)] };
 
     private static ClusterFacts WithEntry(ClusterFacts facts, int index, Func<EtcdClusterMember, EtcdClusterMember> change)
         => facts with { MemberList = [.. facts.MemberList!.Select((entry, i) => i == index ? change(entry) : entry)] };
 
-    private static InspectedHost Edit(InspectedHost host, Func<HostEtcd, HostEtcd> change) => host with { Etcd = change(host.Etcd) };
+    private static HostFacts Edit(HostFacts host, Func<HostEtcd, HostEtcd> change) => host with { Etcd = change(host.Etcd) };
 
-    private static InspectedHost Foreign(int index) => WithCa(
+    private static HostFacts Foreign(int index) => WithCa(
         WithLeaf(Host(Three with { InitialClusterToken = "other" }, index, clusterId: 0xB), Make.Now.AddHours(1)), OtherCa());
 
-    private static InspectedHost Uninstalled(InspectedHost host) => Edit(host, e => e with { All = [], Own = [], Manifest = null });
+    private static HostFacts Uninstalled(HostFacts host) => Edit(host, e => e with { All = [], Own = [], Manifest = null });
 
-    private static InspectedHost Stopped(InspectedHost host) => Edit(Uninstalled(host), e => e with { Stopped = host.Etcd.Manifest });
+    private static HostFacts Stopped(HostFacts host) => Edit(Uninstalled(host), e => e with { Stopped = host.Etcd.Manifest });
 
-    private static InspectedHost Unreadable(InspectedHost host)
+    private static HostFacts Unreadable(HostFacts host)
         => Edit(host, e => e with { ReadFailure = new("/var/lib/etcd", "Input/output error", null) });
 
-    private static InspectedHost Unmounted(InspectedHost host)
+    private static HostFacts Unmounted(HostFacts host)
         => Edit(host, e => e with { MissingMount = new("/var/lib/etcd", "/etc/fstab") });
 
-    private static InspectedHost Marked(InspectedHost host, bool hasStarted = false)
+    private static HostFacts Marked(HostFacts host, bool hasStarted = false)
     {
         string id = EtcdIds.Hex(EtcdIds.ClusterId(Three with { InitialClusterToken = "token", ClusterId = null }));
         return host with { Restore = new RestoreRecord("token", $"source for {id} by image", new(1, 2), hasStarted, false, false) };
     }
 
-    private static InspectedHost Recording(InspectedHost host, OperationKind kind)
+    private static HostFacts Recording(HostFacts host, OperationKind kind)
     {
         OperationRecord record = kind switch
         {
@@ -525,11 +525,11 @@ public sealed partial class SafetyRulesTests
 
     private static PlacedCertificate OtherCa() => new(Make.Ca().Pem, Make.Now);
 
-    private static InspectedHost WithCa(InspectedHost host, PlacedCertificate ca) => WithCertificate(host, KubeadmCertificates.CaName, ca);
+    private static HostFacts WithCa(HostFacts host, PlacedCertificate ca) => WithCertificate(host, KubeadmCertificates.CaName, ca);
 
-    private static InspectedHost WithCertificate(InspectedHost host, string name, PlacedCertificate certificate)
+    private static HostFacts WithCertificate(HostFacts host, string name, PlacedCertificate certificate)
         => host with { Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [name] = certificate } };
 
-    private static InspectedHost WithoutCertificates(InspectedHost host)
+    private static HostFacts WithoutCertificates(HostFacts host)
         => host with { Certificates = new Dictionary<string, PlacedCertificate>() };
 }

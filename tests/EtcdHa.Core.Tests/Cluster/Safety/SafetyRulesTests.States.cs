@@ -86,10 +86,10 @@ public sealed partial class SafetyRulesTests
         };
     }
 
-    private static InspectedHost OfHost(EtcdTopology topology, InspectedHost host, string condition, int index)
+    private static HostFacts OfHost(EtcdTopology topology, HostFacts host, string condition, int index)
     {
         ulong restoredId = EtcdIds.ClusterId(topology with { InitialClusterToken = "token", ClusterId = null });
-        InspectedHost WithManifest(EtcdTopology other) => Edit(host, e => e with { Manifest = EtcdManifest.Write(other, host.Member) });
+        HostFacts WithManifest(EtcdTopology other) => Edit(host, e => e with { Manifest = EtcdManifest.Write(other, host.Member) });
         static string ExpiredCa() => Make.Ca(now: Make.Now - (2 * Make.TenYears)).Pem;
 
         return condition switch
@@ -114,7 +114,7 @@ public sealed partial class SafetyRulesTests
         };
     }
 
-    private static InspectedHost HostOf(EtcdTopology topology, int index, char letter)
+    private static HostFacts HostOf(EtcdTopology topology, int index, char letter)
         => letter is 'N' or 'l' or '-' ? Edit(Host(topology, index), e => e with { All = [], Own = [] }) : Host(topology, index);
 
     private static EtcdQuorumMember? EntryOf(EtcdTopology topology, int index, char letter) => letter == '-' ? null : new()

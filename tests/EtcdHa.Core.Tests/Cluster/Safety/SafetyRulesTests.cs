@@ -90,7 +90,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void Another_cluster_is_recognized_also_with_the_same_CA_and_the_same_member_names()
     {
-        InspectedHost other = WithLeaf(Host(Three with { Members = [Three.Members[2]] }, 0, clusterId: 0xB), Make.Now.AddHours(1));
+        HostFacts other = WithLeaf(Host(Three with { Members = [Three.Members[2]] }, 0, clusterId: 0xB), Make.Now.AddHours(1));
         ClusterFacts facts = WithQuorum(Facts(Three, Host(Three, 0), Host(Three, 1), other));
 
         Assert.Equal("HostBelongsToOtherCluster", Refusal(facts, Stop, 2));
@@ -103,7 +103,7 @@ public sealed partial class SafetyRulesTests
     [InlineData(365, -60, null)]
     public void Only_a_certificate_that_was_issued_later_is_newer(int days, int minutesLater, string? expected)
     {
-        InspectedHost renewed = WithLeaf(Host(Three, 0), Make.Now.AddMinutes(minutesLater), TimeSpan.FromDays(days));
+        HostFacts renewed = WithLeaf(Host(Three, 0), Make.Now.AddMinutes(minutesLater), TimeSpan.FromDays(days));
 
         Assert.Equal(expected, Refusal(WithQuorum(Facts(Three, renewed, Host(Three, 1), Empty(Three, 2))), RepairMember, 2));
     }
@@ -133,7 +133,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void The_held_member_of_an_upgrade_is_replaced_only_on_request_even_if_its_host_was_wiped()
     {
-        InspectedHost upgraded = Host(Three, 0) with { Operations = [new(OperationKind.Upgrade)] };
+        HostFacts upgraded = Host(Three, 0) with { Operations = [new(OperationKind.Upgrade)] };
         ClusterFacts facts = WithQuorum(Facts(Three, upgraded, Host(Three, 1), Empty(Three, 2)));
         ClusterFacts held = WithQuorum(Facts(Three, upgraded, Host(Three with { ImageTag = "3.4.23-0" }, 1), Empty(Three, 2)));
 
@@ -145,7 +145,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void A_record_that_a_host_kept_after_the_operation_had_finished_blocks_nothing()
     {
-        InspectedHost missed =
+        HostFacts missed =
             Host(Three, 0) with { Operations = [.. Enum.GetValues<OperationKind>().Select(kind => new OperationRecord(kind))] };
 
         Assert.Null(Refusal(WithQuorum(Facts(Three, missed, Host(Three, 1), Host(Three, 2))), Install));
@@ -154,7 +154,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void An_interrupted_restore_does_not_block_a_start_once_enough_old_data_is_back()
     {
-        InspectedHost marked = Host(Three, 0) with { Restore = new RestoreRecord("token", "source", new(1, 2), false, false, false) };
+        HostFacts marked = Host(Three, 0) with { Restore = new RestoreRecord("token", "source", new(1, 2), false, false, false) };
 
         Assert.Equal("RestoreUnfinished", Refusal(Facts(Three, marked, Empty(Three, 1)), Install, 0));
         Assert.Null(Refusal(Facts(Three, marked, Empty(Three, 1), Host(Three, 2)), Install, 0, 2));
@@ -234,7 +234,7 @@ public sealed partial class SafetyRulesTests
         Members = [.. Enumerable.Range(0, size).Select(i => new EtcdMember($"infra{i}", $"10.0.0.{6 + i}"))],
     };
 
-    private static ClusterFacts Facts(EtcdTopology topology, params InspectedHost[] hosts) => new(
+    private static ClusterFacts Facts(EtcdTopology topology, params HostFacts[] hosts) => new(
         topology,
         new("/staging") { Topology = topology, Ca = CaFile, Leaves = Staged },
         hosts.Length > 0 ? hosts : [.. topology.Members.Select((_, i) => Host(topology, i))],
@@ -251,13 +251,13 @@ public sealed partial class SafetyRulesTests
     };
 
     // A host whose etcd runs with the topology's manifest. Without a cluster ID it has lost its data.
-    private static InspectedHost Host(EtcdTopology topology, int index, ulong? clusterId = ClusterId)
+    private static HostFacts Host(EtcdTopology topology, int index, ulong? clusterId = ClusterId)
     {
         EtcdMember member = topology.Members[index];
         string manifest = EtcdManifest.Write(topology, member);
         IReadOnlyList<string> command = ManifestDifference.CommandOf(manifest)!;
         EtcdProcess[] processes = [new(1, 1, "", HoldsData: true, [], command, EtcdCommandLine.Read(command, [], []))];
-        InspectedHost empty = Empty(topology, index);
+        HostFacts empty = Empty(topology, index);
         return empty with
         {
             Etcd = empty.Etcd with
@@ -275,11 +275,11 @@ public sealed partial class SafetyRulesTests
         };
     }
 
-    private static InspectedHost Empty(EtcdTopology topology, int index) => new(
+    private static HostFacts Empty(EtcdTopology topology, int index) => new(
         topology.Members[index], $"host{index}", new([], [], IsKubeletRunning: true, Manifest: null, new(EtcdDataOwner.None, "")),
         new Dictionary<string, PlacedCertificate>(), Restore: null, []);
 
-    private static InspectedHost WithLeaf(InspectedHost host, DateTimeOffset issued, TimeSpan? validity = null) => host with
+    private static HostFacts WithLeaf(HostFacts host, DateTimeOffset issued, TimeSpan? validity = null) => host with
     {
         Certificates = new Dictionary<string, PlacedCertificate>(host.Certificates) { [Peer] = Leaf(host.Member, issued, validity) },
     };

@@ -79,7 +79,7 @@ public sealed class BackupTimerTests
         EtcdTopology synced = await backups.SyncAsync(known, known.Members, Token);
 
         Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, TopologyStore.ReadStaged(cluster.StagingPath).BackupSchedule));
-        ScheduledBackups added = await cluster["infra2"].Session.QueryAsync(ScheduledBackups.Query(known, known.Members[2]), Token);
+        BackupTimerState added = await cluster["infra2"].Session.QueryAsync(BackupTimerState.Query(known, known.Members[2]), Token);
         Assert.Equal((true, Schedule), (added.IsEnabled, added.Settings));
     }
 

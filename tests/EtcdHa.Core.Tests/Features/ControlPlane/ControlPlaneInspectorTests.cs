@@ -16,9 +16,9 @@ public sealed class ControlPlaneInspectorTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Install("getent", """[ "$1 $2" = 'ahosts etcd-b' ] && echo '10.0.0.7 STREAM etcd-b' || exec /usr/bin/getent $*""");
         host.Write(
-            HostApiServer.Path, ApiServerManifestTests.OfKubeadm.Replace("https://10.0.0.7", "https://etcd-b", StringComparison.Ordinal));
+            ApiServerFacts.Path, ApiServerManifestTests.OfKubeadm.Replace("https://10.0.0.7", "https://etcd-b", StringComparison.Ordinal));
 
-        (HostApiServer server, IReadOnlyList<EtcdExternalEndpoint> rows) =
+        (ApiServerFacts server, IReadOnlyList<EtcdExternalEndpoint> rows) =
             await ControlPlaneInspector.InspectApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken);
 
         Assert.Equal(["https://10.0.0.6:2379", "https://etcd-b:2379"], server.Manifest!.Servers);

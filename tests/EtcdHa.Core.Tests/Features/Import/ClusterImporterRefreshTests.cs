@@ -56,7 +56,7 @@ public sealed class ClusterImporterRefreshTests
     public async Task A_refresh_of_a_stacked_cluster_lists_a_new_node_and_keeps_a_host_that_the_operator_has_listed()
     {
         await using TestCluster cluster = await BuiltAsync();
-        cluster["infra1"].Write(HostApiServer.Path, "");
+        cluster["infra1"].Write(ApiServerFacts.Path, "");
         EtcdTopology stale = cluster.Topology with
         {
             ManagedBy = EtcdManager.Kubeadm,

@@ -48,7 +48,7 @@ public sealed class ClusterRecognitionTests
         return ClusterRecognition.Identify(stale, ClusterIdentity.Of(stale, new(Cas["ours"], default)), clusters, named)?.Id;
     }
 
-    private static ObservedHost Host(EtcdMember via, string[] facts) => new(
+    private static SurveyedHost Host(EtcdMember via, string[] facts) => new(
         via, "host", "", EtcdCommandLine.Read([$"--name={facts[0]}"], [], []))
     {
         Certificates = new Dictionary<string, string> { [KubeadmCertificates.CaName] = Cas[facts[2]] },

@@ -83,7 +83,7 @@ public sealed class RestoredKubernetesTests
     private static async Task<TestHost> ControlPlaneAsync(string configuration)
     {
         TestHost host = await TestHost.CreateAsync();
-        host.Write(HostApiServer.Path, ApiServerManifestTests.OfKubeadm);
+        host.Write(ApiServerFacts.Path, ApiServerManifestTests.OfKubeadm);
         host.Write("/etc/kubernetes/admin.conf", "");
         host.Write(
             "/run/configmap", JsonSerializer.Serialize(new { metadata = new { }, data = new { ClusterConfiguration = configuration } }));

@@ -81,7 +81,7 @@ internal static class DetailedFacts
         });
     }
 
-    public static ClusterFacts WithHosts(this ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+    public static ClusterFacts WithHosts(this ClusterFacts facts, Func<HostFacts, HostFacts> change)
         => (facts with { Hosts = [.. facts.Hosts.Select(change)] }).With(facts.View);
 
     public static EtcdBackup Backup(ClusterFacts facts, int hoursAgo) => new()
@@ -122,7 +122,7 @@ internal static class DetailedFacts
         Reason = "content differs",
     };
 
-    public static EtcdFileCheck File(ClusterFacts facts, InspectedHost host, string path, params string[] findings) => new()
+    public static EtcdFileCheck File(ClusterFacts facts, HostFacts host, string path, params string[] findings) => new()
     {
         Topology = facts.Topology,
         Member = host.Member,

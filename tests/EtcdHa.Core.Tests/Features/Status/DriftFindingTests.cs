@@ -131,7 +131,7 @@ public sealed class DriftFindingTests
 
     private static EtcdFinding[] Problems(ClusterFacts facts) => [.. ClusterDiagnosis.Of(facts).Where(f => f.IsProblem)];
 
-    private static ClusterFacts OnLast(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+    private static ClusterFacts OnLast(ClusterFacts facts, Func<HostFacts, HostFacts> change)
         => facts.WithHosts(host => host.Member.Name == "infra2" ? change(host) : host);
 
     private static ClusterFacts WithOtherImage(ClusterFacts facts) => OnLast(facts, host => host with

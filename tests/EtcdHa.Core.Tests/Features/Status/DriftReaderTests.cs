@@ -40,7 +40,7 @@ public sealed class DriftReaderTests
         Assert.Equal(before, cluster.Host.Snapshot());
         Assert.Empty(cluster.Failures);
         Assert.Empty(DriftFindings.Of(facts));
-        InspectedHost host = Assert.Single(facts.Hosts);
+        HostFacts host = Assert.Single(facts.Hosts);
         Assert.All(host.FileChecks, f => Assert.True(f.Passed, f.ToString()));
         Assert.Equal((0, null), (facts.Drift?.Steps.Count, facts.DriftError));
         Assert.Equal(
@@ -136,7 +136,7 @@ public sealed class DriftReaderTests
     private static async Task<TestCluster> BuiltAsync()
     {
         TestCluster cluster = await TestCluster.CreateAsync();
-        await ClusterPlannerTests.TakeSingleStepsAsync(cluster);
+        await InstallPlannerTests.TakeSingleStepsAsync(cluster);
 
         // The process that stands for the restarted kubelet is older than the files.
         Assert.Equal(0, TestHost.Run("touch", "-d", "1 hour ago", cluster.Host[DropIn], cluster.Host["/etc/kubernetes/kubelet-etcd.yaml"]));

@@ -169,7 +169,7 @@ public sealed class MemberRemoverTests
     private async Task<EtcdMemberRemoval> RemoveAsync(TestHost host, TimeSpan? wait = null)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        InspectedHost state = await MemberRemover.InspectAsync(host.Session, _topology, Member, token);
+        HostFacts state = await MemberRemover.InspectAsync(host.Session, _topology, Member, token);
         return await MemberRemover.RemoveAsync(host.Session, _topology, state, wait ?? Wait, OperationLog.Silent, token);
     }
 

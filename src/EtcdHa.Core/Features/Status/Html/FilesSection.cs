@@ -11,7 +11,7 @@ internal static class FilesSection
         ? Section("files", "Files", Note("No files were inspected."))
         : Section("files", "Files", [.. facts.Hosts.Select(Host)]);
 
-    private static Markup Host(InspectedHost host) => NamedTable("files", host.Member.Name, Heads, Body(host.FileChecks.Select(File)));
+    private static Markup Host(HostFacts host) => NamedTable("files", host.Member.Name, Heads, Body(host.FileChecks.Select(File)));
 
     private static Markup File(EtcdFileCheck file) => Row(
         Code(file.Path),

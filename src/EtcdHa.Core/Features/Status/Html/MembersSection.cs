@@ -100,7 +100,7 @@ internal static class MembersSection
     private static string? StateOf(UnitState? unit)
         => unit?.LoadState == "loaded" ? $"{unit.ActiveState} ({unit.SubState})" : unit?.LoadState;
 
-    private static Markup Runtimes(InspectedHost host)
+    private static Markup Runtimes(HostFacts host)
     {
         if (host.Kubelet?.Runtimes is not { Count: > 0 } runtimes)
         {

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Host.BackupTimer;
 /// <param name="IsEnabled">Whether the timer is active and enabled at boot.</param>
 /// <param name="HasFailed">Whether the last attempt failed.</param>
 /// <param name="StatusMessage">The message of the last attempt; null if there was none.</param>
-internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? StatusMessage, IReadOnlyList<ScheduledBackup> Backups)
+internal sealed record BackupTimerState(bool IsEnabled, bool HasFailed, string? StatusMessage, IReadOnlyList<ScheduledBackup> Backups)
 {
     /// <summary>Prints the installed schedule for <see cref="ReadSettings"/>.</summary>
     public static readonly string SettingsScript = $$"""
@@ -56,7 +56,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
 
     private IReadOnlyList<ClusterRecord> Records { get; init; } = [];
 
-    public static HostQuery<ScheduledBackups> Query(EtcdTopology topology, EtcdMember member)
+    public static HostQuery<BackupTimerState> Query(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         return new(Script, answer => Read(answer) with
@@ -104,7 +104,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     private static int? Number(HostAnswer answer, string name)
         => int.TryParse(answer.Value(name), NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null;
 
-    private static ScheduledBackups Read(HostAnswer answer)
+    private static BackupTimerState Read(HostAnswer answer)
     {
         UnitState timer = answer.State.Units[BackupUnits.Timer];
         UnitState service = answer.State.Units[BackupUnits.Service];

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Tests.Host;
 
 /// <summary>The file texts in the facts are displayed and saved in plans, so they must have no secrets or control characters.</summary>
 [Integration]
-public sealed class MemberFactsTests
+public sealed class InstallFactsTests
 {
     private const string Secret = "-----BEGIN EC PRIVATE KEY-----";
 
@@ -44,7 +44,7 @@ public sealed class MemberFactsTests
             (await ObserveAsync(host, MemberSteps.KubeadmConfigPath)).Texts[MemberSteps.KubeadmConfigPath]);
     }
 
-    private static Task<MemberFacts> ObserveAsync(TestHost host, string path) => MemberFacts.AtAsync(
+    private static Task<InstallFacts> ObserveAsync(TestHost host, string path) => InstallFacts.AtAsync(
         host.Session,
         TestHost.FirstMember(Samples.Guide()),
         [new HostQuery("") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] }],

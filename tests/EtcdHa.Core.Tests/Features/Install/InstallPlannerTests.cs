@@ -16,7 +16,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 
 /// <summary>Plans for a test host that the real scripts inspect.</summary>
 [Integration]
-public sealed class ClusterPlannerTests
+public sealed class InstallPlannerTests
 {
     [Fact]
     public async Task Planning_for_a_fresh_host_lists_all_steps_in_one_round_trip_and_writes_nothing()

@@ -14,7 +14,7 @@ namespace EtcdHa.Core.Features.Install;
 /// <param name="Plan">The plan for the hosts that have not failed.</param>
 /// <param name="ObservedAt">The timestamp of the inspection.</param>
 internal sealed record PlanningResult(
-    PlanRequest Request, EtcdPlan Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts, long ObservedAt)
+    PlanRequest Request, EtcdPlan Plan, StagedPlan Staged, IReadOnlyList<InstallFacts> Facts, long ObservedAt)
 {
     /// <summary>Null if a host could not be inspected, or has failed a check.</summary>
     public EtcdPlan? CompletePlan => Plan.Hosts.Count == Request.Members.Count ? Plan : null;
@@ -24,20 +24,20 @@ internal sealed record PlanningResult(
     /// <summary>The members whose running etcd is disrupted. They are changed one at a time.</summary>
     public IReadOnlyList<EtcdMember> Rolling => [.. Members.Where(member => StepsOn(member).Any(step => step.IsDisruptive))];
 
-    public MemberFacts FactsOf(EtcdMember member) => Facts.First(facts => facts.Member.Name == member.Name);
+    public InstallFacts FactsOf(EtcdMember member) => Facts.First(facts => facts.Member.Name == member.Name);
 
     public EtcdPlanStep[] StepsOn(EtcdMember member)
         => [.. Plan.Steps.Where(step => step.HostName is not null && step.Member!.Name == member.Name)];
 }
 
 /// <summary>Creates plans from the staging folder, the hosts and the running cluster. Changes nothing.</summary>
-internal sealed class ClusterPlanner(ClusterContext context)
+internal sealed class InstallPlanner(ClusterContext context)
 {
     /// <summary>The one component to plan, with the staging folder as it is. Null to plan all components and the staging folder.</summary>
     public HostComponent? Only { get; init; }
 
     /// <summary>Hosts that have just been inspected. Only for a plan that is only shown, or made again under the locks.</summary>
-    public IReadOnlyList<InspectedHost> Inspected { get; init; } = [];
+    public IReadOnlyList<HostFacts> Inspected { get; init; } = [];
 
     /// <summary>Inspects the staging folder, the hosts and the running cluster, creates a plan, and reports its warnings.</summary>
     /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or expired. No host was
@@ -54,7 +54,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = InspectStaging(request, now);
         IReadOnlyList<HostComponent> components = Only is null ? HostComponent.Of(request) : [Only];
-        IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(
+        IReadOnlyList<InstallFacts> allFacts = await context.ObserveHostsAsync(
             request, (session, target, token) => HostComponent.ObserveAsync(session, target, components, AnswerOf(session), token),
             cancellationToken);
         long observedAt = context.Clock.GetTimestamp();
@@ -68,8 +68,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
         }
 
         List<string> warnings = [.. staged.Warnings];
-        var changes = new Dictionary<MemberFacts, MemberChanges>(ReferenceEqualityComparer.Instance);
-        foreach (MemberFacts facts in allFacts)
+        var changes = new Dictionary<InstallFacts, MemberChanges>(ReferenceEqualityComparer.Instance);
+        foreach (InstallFacts facts in allFacts)
         {
             try
             {
@@ -83,12 +83,12 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
         // For each member that the plan restarts, predict whether the running cluster would keep its quorum during that restart.
         Dictionary<string, EtcdQuorumDecision> decisions = [];
-        MemberFacts[] restarted =
+        InstallFacts[] restarted =
             [.. changes.Where(c => c.Value.Changes.Any(step => c.Value.RestartsEtcd(step.Change))).Select(c => c.Key)];
         ClusterView? view = restarted.Length == 0 ? null : await ViewAsync(request.Topology, warnings, cancellationToken);
         EtcdMember[] changed =
             [.. changes.Where(c => c.Value.Changes.Any(s => s.Change.Change != EtcdChange.Unchanged)).Select(c => c.Key.Member)];
-        foreach (MemberFacts facts in restarted)
+        foreach (InstallFacts facts in restarted)
         {
             EtcdMember member = facts.Member;
             if (view is not null)
@@ -109,7 +109,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
         if (Only is null or StaticPodComponent)
         {
-            foreach (MemberFacts facts in allFacts.Where(changes.ContainsKey))
+            foreach (InstallFacts facts in allFacts.Where(changes.ContainsKey))
             {
                 if (NextStartRule.WithNewManifest(facts.Target.HostName, request.Topology, facts.Member, facts.Etcd) is { } refusal)
                 {
@@ -135,7 +135,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         : StagedPlan.Read(request.Topology, Only is FilesComponent ? request.Members : [], request.StagingPath);
 
     private static MemberChanges Decide(
-        MemberFacts facts, IReadOnlyList<HostComponent> components, StagedMemberPlan? staged, List<string> warnings)
+        InstallFacts facts, IReadOnlyList<HostComponent> components, StagedMemberPlan? staged, List<string> warnings)
     {
         var notes = new PlanNotes(new EtcdPlanHost
         {

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Host;
 /// <param name="Text">The manifest's text.</param>
 /// <param name="Processes">Only those in the host's network namespace. Other API servers are ordinary workload pods.</param>
 /// <param name="IsKubeletRunning">Without a running kubelet, a change to the manifest has no effect.</param>
-internal sealed record HostApiServer(
+internal sealed record ApiServerFacts(
     ApiServerManifest? Manifest, string Text, PathState File, IReadOnlyList<ApiServerProcess> Processes, bool IsKubeletRunning)
 {
     // Of each command line, only --etcd-servers is sent to the workstation.
@@ -36,7 +36,7 @@ internal sealed record HostApiServer(
 
     public static string Path { get; } = UnixPath.Join(EtcdTopology.DefaultManifestDirectory, "kube-apiserver.yaml");
 
-    public static HostQuery<HostApiServer> Query { get; } = new(Script, Read)
+    public static HostQuery<ApiServerFacts> Query { get; } = new(Script, Read)
     {
         Steps = [new PendingFileStep(Path, "", 0), new UnitStep(MemberSteps.KubeletUnit, [], "")],
     };
@@ -55,7 +55,7 @@ internal sealed record HostApiServer(
     /// <summary>The etcd endpoints of the running API server, or else those of its manifest.</summary>
     public IReadOnlyList<string> Servers => Processes is [{ Servers: [_, ..] running }, ..] ? running : Manifest?.Servers ?? [];
 
-    private static HostApiServer Read(HostAnswer answer)
+    private static ApiServerFacts Read(HostAnswer answer)
     {
         string text = Encoding.UTF8.GetString(Convert.FromBase64String(answer.Value("apiserver-manifest") ?? ""));
         return new(

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Tests.Host;
 
 /// <summary>Finding the API server of a host, and checking its readiness.</summary>
 [Integration]
-public sealed class HostApiServerTests
+public sealed class ApiServerFactsTests
 {
     [Theory]
     [InlineData("200 OK", true)]
@@ -50,7 +50,7 @@ public sealed class HostApiServerTests
         using HostProcess tenant = host.Start("unshare", "-n", program, "--etcd-servers=https://tenant:2379");
         await HangGuard.UntilAsync(() => tenant.Name == own.Name);
 
-        HostApiServer found = await host.Session.QueryAsync(HostApiServer.Query, TestContext.Current.CancellationToken);
+        ApiServerFacts found = await host.Session.QueryAsync(ApiServerFacts.Query, TestContext.Current.CancellationToken);
 
         Assert.Contains(found.Processes, p => p.Id == own.Id && p.Servers.SequenceEqual(["https://10.0.0.6:2379"]));
         Assert.DoesNotContain(found.Processes, p => p.Id == tenant.Id);

@@ -26,7 +26,7 @@ namespace EtcdHa.Core.Features.Import;
 /// <param name="Manifest">The text of the etcd manifest, also of a stopped member; empty if the host has none.</param>
 /// <param name="Settings">The settings that etcd runs with, or would start with. Paths in the settings refer to the host's file system, not
 /// the container's.</param>
-internal sealed record ObservedHost(EtcdMember Via, string HostName, string Manifest, EtcdCommandLine Settings)
+internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Manifest, EtcdCommandLine Settings)
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
@@ -183,24 +183,24 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     }
 
     /// <summary>Inspects the data directory and the ports that the topology gives the member. The host may have no etcd.</summary>
-    public static async Task<ObservedHost> InspectAsync(
+    public static async Task<SurveyedHost> InspectAsync(
         HostSession session, EtcdTopology topology, EtcdMember via, CancellationToken cancellationToken)
     {
-        InspectedHost inspected = await session.QueryAsync(InspectedHost.Query(topology, via), cancellationToken);
+        HostFacts inspected = await session.QueryAsync(HostFacts.Query(topology, via), cancellationToken);
         string ca = via.PathOf(topology, KubeadmCertificates.CaCertificateFile);
-        ObservedHost host = Of(inspected, inspected.Etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={ca}"], [], []));
+        SurveyedHost host = Of(inspected, inspected.Etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={ca}"], [], []));
         return host with { Certificates = await host.CertificatesAsync(session, cancellationToken) };
     }
 
     /// <summary>Finds the etcd on a host, whatever its paths and ports are, and the tool that manages it.</summary>
     /// <param name="mayGuess">Whether kubeadm's certificates are enough to assume a member.</param>
     /// <exception cref="EtcdHostException"><c>EtcdNotRunning</c>: nothing on the host describes a member.</exception>
-    public static async Task<ObservedHost> DiscoverAsync(
+    public static async Task<SurveyedHost> DiscoverAsync(
         HostSession session, EtcdMember via, bool mayGuess, CancellationToken cancellationToken)
     {
-        HostQuery<InspectedHost> query = InspectedHost.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
+        HostQuery<HostFacts> query = HostFacts.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
         HostAnswer answer = await session.QueryAsync([query, KubeletFacts.Query, KubeadmFile.Query, new(Script)], cancellationToken);
-        InspectedHost inspected = answer.Of(query);
+        HostFacts inspected = answer.Of(query);
         if (inspected.Etcd is { Manifest: null, Stopped: null, All.Count: 0 })
         {
             inspected = await WithManifestOfRestoreAsync(session, inspected, cancellationToken);
@@ -210,13 +210,13 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         bool hasManifest = (inspected.Etcd.Manifest ?? inspected.Etcd.Stopped) is not null;
         MovedManifest? moved = hasManifest ? null : await session.QueryAsync(MovedManifest.Query, cancellationToken);
         bool isPod = hasManifest || (moved is not null && inspected.Etcd.All.Any(etcd => etcd.Container.Length > 0));
-        ObservedHost? found = isPod ? null : await OfServiceAsync(session, inspected, [.. answer.Rows("unit", 2)], cancellationToken);
+        SurveyedHost? found = isPod ? null : await OfServiceAsync(session, inspected, [.. answer.Rows("unit", 2)], cancellationToken);
         if (found is null && (isPod || moved is not null || mayGuess))
         {
             found = OfStaticPod(inspected, answer, moved);
         }
 
-        ObservedHost host = found ?? throw new EtcdHostException(EtcdError.EtcdNotRunning, session.HostName) { Subject = session.HostName };
+        SurveyedHost host = found ?? throw new EtcdHostException(EtcdError.EtcdNotRunning, session.HostName) { Subject = session.HostName };
 
         // The settings show where the data and the CA key are.
         EtcdMember member = via with { ExtraArgs = [new("trusted-ca-file", host.CertificateFiles[0].Path)] };
@@ -227,7 +227,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(host.WithDataDirectory, member);
         HostQuery<AppliedSettings> applied = AppliedSettings.Query(Unknown, member);
-        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([KubeletOptions.DefaultConfigPath]);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = InstallFacts.TextsOf([KubeletOptions.DefaultConfigPath]);
         answer = await session.QueryAsync([data, applied, texts], cancellationToken);
         string? kubelet = host.Service is null ? answer.Of(texts).GetValueOrDefault(KubeletOptions.DefaultConfigPath) : null;
         WalMetadata? ids = answer.Of(data).Metadata;
@@ -282,7 +282,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     private PlacedCertificate? Placed(string name) => Certificates.TryGetValue(name, out string? pem) ? new(pem, default) : null;
 
-    private static ObservedHost Of(InspectedHost host, EtcdCommandLine settings)
+    private static SurveyedHost Of(HostFacts host, EtcdCommandLine settings)
         => new(host.Member, host.HostName, host.Etcd.Manifest ?? host.Etcd.Stopped ?? "", settings)
         {
             IsEtcdRunning = host.Etcd.IsRunning,
@@ -299,8 +299,8 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         };
 
     // An interrupted restore has moved the manifest away. Any other moved manifest is of a member that has left the host.
-    private static async Task<InspectedHost> WithManifestOfRestoreAsync(
-        HostSession session, InspectedHost host, CancellationToken cancellationToken)
+    private static async Task<HostFacts> WithManifestOfRestoreAsync(
+        HostSession session, HostFacts host, CancellationToken cancellationToken)
     {
         HostEtcd moved = host.Etcd with { Stopped = await session.QueryAsync(KeptManifests.LastMovedAside, cancellationToken) };
         if (moved.NextStart?["data-dir"] is not (['/', ..] and var directory))
@@ -312,7 +312,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         return await session.QueryAsync(restore, cancellationToken) is null ? host : host with { Etcd = moved };
     }
 
-    private static ObservedHost? OfStaticPod(InspectedHost host, HostAnswer answer, MovedManifest? moved)
+    private static SurveyedHost? OfStaticPod(HostFacts host, HostAnswer answer, MovedManifest? moved)
     {
         host = moved is null ? host : host with { Etcd = host.Etcd with { Stopped = moved.Text } };
         string? name = host.Etcd.NextStart?["name"];
@@ -357,8 +357,8 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
 
     // The process query ignores an etcd that runs neither as root nor as the owner of the given directory. A system service is trusted
     // whatever its user, so it is queried again with its own /proc directory, which belongs to that user.
-    private static async Task<ObservedHost?> OfServiceAsync(
-        HostSession session, InspectedHost host, string[][] units, CancellationToken cancellationToken)
+    private static async Task<SurveyedHost?> OfServiceAsync(
+        HostSession session, HostFacts host, string[][] units, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdProcess> running = host.Etcd.All;
         if (running.Count == 0
@@ -372,7 +372,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
             return await OfStoppedServiceAsync(session, host, cancellationToken);
         }
 
-        ObservedHost service = Of(host with { KubeadmConfig = null }, etcd.Settings) with
+        SurveyedHost service = Of(host with { KubeadmConfig = null }, etcd.Settings) with
         {
             IsEtcdRunning = true,
             ManagedBy = EtcdManager.Systemd,
@@ -390,8 +390,8 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
     }
 
     // A unit without TLS is that of the distribution's package, which comes with etcdctl.
-    private static async Task<ObservedHost?> OfStoppedServiceAsync(
-        HostSession session, InspectedHost host, CancellationToken cancellationToken)
+    private static async Task<SurveyedHost?> OfStoppedServiceAsync(
+        HostSession session, HostFacts host, CancellationToken cancellationToken)
     {
         if (await session.QueryAsync(EtcdUnit.Query(new("", _ => host.Etcd)), cancellationToken) is not { } unit)
         {
@@ -399,7 +399,7 @@ internal sealed record ObservedHost(EtcdMember Via, string HostName, string Mani
         }
 
         StoppedService stopped = await session.QueryAsync(StoppedService.Query(unit.Name), cancellationToken);
-        ObservedHost service = Of(host with { KubeadmConfig = null }, stopped.Settings) with
+        SurveyedHost service = Of(host with { KubeadmConfig = null }, stopped.Settings) with
         {
             ManagedBy = EtcdManager.Systemd,
             WorkingDirectory = stopped.WorkingDirectory,

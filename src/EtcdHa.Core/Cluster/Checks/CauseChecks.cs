@@ -15,7 +15,7 @@ namespace EtcdHa.Core.Cluster.Checks;
 
 /// <summary>The checks of one host, and the decision which of their failures stop its etcd. Performs no I/O.</summary>
 /// <param name="isSuspect">Whether the member is not healthy.</param>
-internal sealed class CheckedHost(CheckSubject subject, bool isSuspect, HostAnswer answer, ClockSample? clock)
+internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnswer answer, ClockSample? clock)
 {
     private static readonly IHostCheck[] OfSuspect =
         [new AddressCheck(), new PortCheck(), new RuntimeCheck(), new SwapCheck(), new DiskSpaceCheck(), new DataAccessCheck()];

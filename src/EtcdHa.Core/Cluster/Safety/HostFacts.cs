@@ -19,7 +19,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <param name="Certificates">The CA certificate and the leaf certificates on the host, by file name without extension, such as
 /// <c>etcd/server</c>.</param>
 /// <param name="Operations">The unfinished operations that are recorded on the host.</param>
-internal sealed partial record InspectedHost(
+internal sealed partial record HostFacts(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,
     IReadOnlyList<OperationRecord> Operations)
 {
@@ -47,7 +47,7 @@ internal sealed partial record InspectedHost(
 
     public DataDirectoryState Data { get; init; } = new("", Exists: false, HasMember: false, Metadata: null, WrittenAt: null);
 
-    public ScheduledBackups? BackupTimer { get; init; }
+    public BackupTimerState? BackupTimer { get; init; }
 
     public UnitState? KubeletUnit { get; init; }
 
@@ -144,7 +144,7 @@ internal sealed partial record InspectedHost(
     /// <summary>The files besides etcd.yaml that define the etcd pod.</summary>
     public IReadOnlyList<string> OtherEtcdManifests { get; init; } = [];
 
-    /// <inheritdoc cref="HostApiServer.IsInstalledQuery"/>
+    /// <inheritdoc cref="ApiServerFacts.IsInstalledQuery"/>
     public bool HasApiServer { get; init; }
 
     /// <summary>Read only for a stacked member.</summary>
@@ -190,18 +190,18 @@ internal sealed partial record InspectedHost(
 
     public OperationRecord? Recorded(OperationKind kind) => Operations.FirstOrDefault(record => record.Kind == kind);
 
-    public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
+    public static HostQuery<HostFacts> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         HostQuery<RestoreRecord?> restore = RestoreRecord.Query(topology, member);
         HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> certificates = PlacedCertificate.Query(
             KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName), file => member.PathOf(topology, file));
         HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, member);
-        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = InstallFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         HostQuery<DiskSpace?> free = If(FactParts.DiskSpace, DiskSpace.Query(topology.DataDirectory));
         HostQuery<EtcdRunJournal?> holder = If(FactParts.Faults, HostRuns.Holder);
-        HostQuery<ScheduledBackups?> timer = If(FactParts.BackupSchedule, ScheduledBackups.Query(topology, member));
+        HostQuery<BackupTimerState?> timer = If(FactParts.BackupSchedule, BackupTimerState.Query(topology, member));
         HostQuery<KubeletFacts?> kubelet = If(FactParts.Kubelet, KubeletFacts.Query);
         HostQuery<IReadOnlyList<string>?> files = If(FactParts.Files, RemovalPaths.Of(topology, member).ExistingQuery);
         HostQuery<long> restoreBytes = If(FactParts.DiskSpace, RestoreRecord.SizeQuery(topology));
@@ -229,7 +229,7 @@ internal sealed partial record InspectedHost(
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
                 free, holder, timer, kubelet, files, restoreBytes, damage, isStopped, unit, isStacked, folder, node, databases, lost,
-                HostApiServer.IsInstalledQuery, recent, moved, configs, dropIn,
+                ApiServerFacts.IsInstalledQuery, recent, moved, configs, dropIn,
             ],
         };
 
@@ -241,7 +241,7 @@ internal sealed partial record InspectedHost(
             && answer.Of(etcd) is { MayRun: false, Stopped: null, DataIds: null, ReadFailure: null }
             && answer.Of(restore) is null && !answer.Of(OperationRecord.Query).OfType<MemberChangeRecord>().Any();
 
-        InspectedHost Read(HostAnswer answer)
+        HostFacts Read(HostAnswer answer)
             => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
             {
                 Answer = answer,
@@ -259,7 +259,7 @@ internal sealed partial record InspectedHost(
                 OtherEtcdManifests = answer.Of(folder)?.OtherEtcds ?? [],
                 OtherDatabases = answer.Of(databases) ?? [],
                 LostHosts = answer.Of(lost) ?? [],
-                HasApiServer = answer.Of(HostApiServer.IsInstalledQuery),
+                HasApiServer = answer.Of(ApiServerFacts.IsInstalledQuery),
                 RecentLog = answer.Of(recent),
                 MovedManifest = answer.Of(moved),
                 OverridingDropIn = answer.Of(dropIn),

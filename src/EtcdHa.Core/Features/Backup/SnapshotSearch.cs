@@ -4,7 +4,7 @@ using EtcdHa.Core.Documents.Snapshots;
 namespace EtcdHa.Core.Features.Backup;
 
 /// <summary>Finds the snapshots among the operator's files, also those that another tool has saved.</summary>
-internal static class SnapshotFiles
+internal static class SnapshotSearch
 {
     private static readonly string[] Extensions = [".db", ".snap", ".snapshot", ".gz", ".zst", ".zip"];
 

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Host;
 
 /// <summary>All facts about a member on its host, gathered in one read-only round trip.</summary>
 /// <param name="Texts">The contents of the requested files, by path. Missing files and files over 64 KiB are omitted.</param>
-internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
+internal sealed record InstallFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
 {
     // Enough for every text file that EtcdHa writes.
     private const int MaximumTextLength = 64 << 10;
@@ -13,14 +13,14 @@ internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostE
     public EtcdMember Member => Target.Member;
     public HostState State => Answer.State;
 
-    public static async Task<MemberFacts> AtAsync(
+    public static async Task<InstallFacts> AtAsync(
         HostSession session, MemberTarget target, IEnumerable<HostQuery> queries, IReadOnlyList<string> texts,
         CancellationToken cancellationToken, HostAnswer? known = null)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(target.Topology, target.Member);
         HostQuery<IReadOnlyDictionary<string, string>> text = TextsOf(texts);
         HostAnswer answer = await session.QueryAsync([.. queries, etcd, text], cancellationToken, known: known);
-        return new MemberFacts(target, answer, answer.Of(etcd), answer.Of(text));
+        return new InstallFacts(target, answer, answer.Of(etcd), answer.Of(text));
     }
 
     /// <summary>Maps each path to its file's content. Missing or empty files, symbolic links and files over 64 KiB are omitted.</summary>
