@@ -1,6 +1,8 @@
+using System.Text;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdActionCondition;
@@ -13,7 +15,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// Diagnoses whether Kubernetes can use a healthy etcd. For an API server that does not work, it names the first broken link: the
 /// process, --etcd-servers, the connection, or a certificate.
 /// </summary>
-internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck host, HostApiServer server)
+internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck host, ApiServerFacts server)
 {
     private ApiServerAnswers Answers => host.Answers!;
 
@@ -39,6 +41,43 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             { Works: false } => "not ready",
             _ => host.ApiServer!.Processes is [] ? "not ready" : "unknown",
         };
+
+    /// <summary>Returns the commands that delete keys through etcd's gateway. The API server cannot delete what it cannot read.</summary>
+    public static Message Deletion(EtcdTopology topology, EtcdMember member, IEnumerable<ObjectKey> keys) => ShellSteps.Step(
+        $"On {member}, delete the unreadable values from etcd:",
+        from key in keys
+        let request = $$"""{"key":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Text))}}"}"""
+        select $"curl -fsS {ShellSteps.TlsOptions(topology, member)} -d {PosixShell.Quote(request)} "
+            + PosixShell.Word(member.ListenClientUrl(topology) + "/v3/kv/deleterange"));
+
+    public static IEnumerable<Finding> OfUnreadable(ClusterFacts facts)
+    {
+        if (Listing(facts.OwnControlPlane) is not { Objects: { UnlistableTypes: [_, ..] } objects } host)
+        {
+            yield break;
+        }
+
+        // An extension API server or a conversion webhook may get its Pods only after the end of the hold.
+        if (objects.Unreadable.Count == 0)
+        {
+            yield return new(
+                ObjectsUnreadable, host.Stopped.Contains(StoppedControlPlane.Held) ? Info : Warning, host.Host,
+                $"{objects.Problem}, but no damaged value was found",
+                Proposals.Manual("Run kubectl get for that type to see the error. Check the encryption keys and conversion webhooks."));
+            yield break;
+        }
+
+        Proposal delete = Proposals.Manual(Deletion(facts.Topology, facts.View.Endpoint!, objects.Unreadable)).Discarding(
+            $"{string.Join(", ", objects.Unreadable)}, unless you have an older backup or the manifests", DataIsUnwanted,
+            "the API server has all its earlier encryption keys");
+        Proposal check = Proposals.Manual("So many unreadable values usually have another cause than damage. Compare the API server's "
+            + "encryption keys and its version with those that wrote them.");
+        Proposal[] steps = objects.HasMany ? [check, delete.If(ProblemPersists, "other objects of that type are readable")] : [delete];
+        yield return new(ObjectsUnreadable, Critical, host.Host, objects.Problem!, steps) { IsCause = true };
+    }
+
+    public static ControlPlaneCheck? Listing(IEnumerable<ControlPlaneCheck> hosts)
+        => hosts.Where(host => host.Objects?.UnlistableTypes is not null).MinBy(host => host.Objects!.Unreadable.Count);
 
     // A lease outlives its API server by up to 15 seconds, so it counts only where no answer contradicts it.
     private static bool IsInUse(ClusterFacts facts)
@@ -114,7 +153,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             Proposal putBack = Starting(ShellSteps.Step(
                 $"On {host.Host}, find the control plane's manifests, and move them back to {EtcdTopology.DefaultManifestDirectory}:",
                 "find /etc/kubernetes /root /home /tmp -maxdepth 3 -name 'kube-*.yaml*'"));
-            yield return Broken($"{HostApiServer.Path} does not exist", putBack);
+            yield return Broken($"{ApiServerFacts.Path} does not exist", putBack);
         }
     }
 
@@ -203,7 +242,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             "neither it nor the kubelet is running",
             Starting(ShellSteps.Step($"On {host.Host}, start the kubelet:", "systemctl enable --now kubelet")), ReadLog()),
         { Processes: [], Manifest: null } => Broken(
-            $"{HostApiServer.Path} is invalid, or lacks --etcd-servers",
+            $"{ApiServerFacts.Path} is invalid, or lacks --etcd-servers",
             Starting($"Correct that file on {host.Host}. Do not leave a copy in its folder.")),
         _ => null,
     };
@@ -310,7 +349,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             ? facts.Commands.OnControlPlane(host, facts.Commands.UpdateApiServers().With("AllowOtherCluster", true))
             : Starting(ShellSteps.Step(
                 $"On {host.Host}, correct the endpoints:",
-                $"sed -i {PosixShell.Quote($"s|--etcd-servers=[^\" ]*|--etcd-servers={urls}|")} {HostApiServer.Path}",
+                $"sed -i {PosixShell.Quote($"s|--etcd-servers=[^\" ]*|--etcd-servers={urls}|")} {ApiServerFacts.Path}",
                 "systemctl restart kubelet"));
         if (Answers.Works == true || Answers.Endpoints.Any(endpoint => endpoint.IsOfCluster == false))
         {

@@ -172,11 +172,11 @@ internal sealed partial record ClusterFacts
         .Where(h => h.ClusterId == Quorum.ClusterId || h.ClusterId is null || Quorum.ClusterId is null);
 
     /// <summary>Whether every running member waits for its first quorum. False if no member is running.</summary>
-    public bool AreAllAwaitingFirstQuorum => OwnHosts.Where(h => h.Etcd.Own.Count > 0).ToArray() is { Length: > 0 } running
+    public bool AreAllAwaitingFirstQuorum => OwnHosts.Where(h => h.Etcd.IsRunning).ToArray() is { Length: > 0 } running
         && running.All(host => host.IsAwaitingFirstQuorum);
 
     /// <summary>The hosts that were inspected and do not belong to another cluster.</summary>
-    public IEnumerable<InspectedHost> OwnHosts => Hosts.Where(h => RoleOf(h) != HostRole.Foreign);
+    public IEnumerable<HostFacts> OwnHosts => Hosts.Where(h => RoleOf(h) != HostRole.Foreign);
 
     public IEnumerable<EtcdMember> Voters => Topology.Members.Where(member => View.Find(member) is not { IsLearner: true });
 
@@ -198,6 +198,12 @@ internal sealed partial record ClusterFacts
 
     /// <summary>Whether all voters of the topology run, but are no majority of those in the stored member list.</summary>
     public bool AwaitsUnlistedVoters => StoredOthers() is not null && Voters.All(Runs);
+
+    /// <summary>The number of voters, from the stored member list if the topology lacks its majority. Only for display.</summary>
+    public int VoterCount => StoredOthers() is null ? Quorum.Voters : Math.Max(Quorum.Voters, StoredVoters.Length);
+
+    private EtcdSnapshotMember[] StoredVoters
+        => [.. Members.MaxBy(host => host.Position?.Index)?.StoredMembers?.Current.Where(m => !m.IsLearner) ?? []];
 
     private bool HearsOtherLeader => Topology.Members.Count == 1 && !HasQuorum
         && (Health.Any(row => row.LeaderId is not null && row.LeaderId != row.MemberId)
@@ -238,12 +244,12 @@ internal sealed partial record ClusterFacts
     }
 
     /// <summary>Returns the revision in the database of a member that is not up to date; null if it is unknown.</summary>
-    public KnownRevision? RevisionOf(InspectedHost host) => host.Position is { } position && !IsUpToDate(host.Member)
+    public KnownRevision? RevisionOf(HostFacts host) => host.Position is { } position && !IsUpToDate(host.Member)
         ? new(position.Revision, $"the data of {host.Member}", TimelineOf(host)) { HasUidKey = host.HasUidKey, IsFromCluster = true }
         : null;
 
     /// <summary>Checks whether a host's data is from before a restore that the cluster has recorded.</summary>
-    public bool IsSuperseded(InspectedHost host) => host.ClusterId is { } id && IsRestoredSince(id);
+    public bool IsSuperseded(HostFacts host) => host.ClusterId is { } id && IsRestoredSince(id);
 
     /// <inheritdoc cref="Timeline.IsRestoredSince"/>
     public bool IsRestoredSince(string clusterId) => Timelines.Current?.IsRestoredSince(clusterId) == true;
@@ -255,7 +261,7 @@ internal sealed partial record ClusterFacts
     {
         // The inspection can miss a service that runs under another user and has another data directory.
         bool isInspectionComplete = Topology.ManagedBy != EtcdManager.Systemd || member.DnsName is not null;
-        return isInspectionComplete && IsHealthy(member) && HostOf(member) is { Etcd.Own.Count: 0 } host
+        return isInspectionComplete && IsHealthy(member) && HostOf(member) is { Etcd.IsRunning: false } host
             && (host.MemberId is null ? !host.IsInstalled : host.MemberId != View.Find(member)!.Id);
     }
 
@@ -276,7 +282,7 @@ internal sealed partial record ClusterFacts
         return copy.Revision > loss.Revision || hasLostKey;
     }
 
-    public bool Runs(EtcdMember member) => HostOf(member)?.Etcd.Own.Count > 0;
+    public bool Runs(EtcdMember member) => HostOf(member)?.Etcd.IsRunning == true;
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
     public bool IsHealthy(EtcdMember member) => View.IsHealthy(member);
@@ -288,7 +294,7 @@ internal sealed partial record ClusterFacts
     /// Checks whether a member has bootstrapped again without its data, and waits for a quorum. Its database is that of a new member,
     /// although another member's database shows that it has served clients.
     /// </summary>
-    public bool HasStartedEmpty(InspectedHost host)
+    public bool HasStartedEmpty(HostFacts host)
     {
         bool isNew = host is { IsDamaged: false, Position: { Revision: <= KnownRevision.Empty } position }
             && position.Index <= (ulong)Topology.Members.Count;
@@ -302,7 +308,7 @@ internal sealed partial record ClusterFacts
 
         return isNew && !HasQuorum && Members.Any(other => other.Position?.Revision > KnownRevision.Empty && HasSeenItServe(other));
 
-        bool HasSeenItServe(InspectedHost other)
+        bool HasSeenItServe(HostFacts other)
             => other.StoredMembers?.Current.Any(entry => entry.Id == host.MemberId && entry.ClientUrls.Count > 0) == true;
     }
 
@@ -312,7 +318,7 @@ internal sealed partial record ClusterFacts
 
     /// <summary>Checks whether a member's etcd runs, but can be reached neither directly nor through SSH.</summary>
     public bool IsRouteBlocked(EtcdMember member)
-        => HostOf(member) is { Etcd.Own.Count: > 0 } && View.Find(member) is { Health.IsRouteBlocked: true };
+        => HostOf(member) is { Etcd.IsRunning: true } && View.Find(member) is { Health.IsRouteBlocked: true };
 
     /// <summary>Checks whether etcd panics on the member's data.</summary>
     public bool IsDamaged(EtcdMember member) => HostOf(member)?.IsDamaged == true;
@@ -343,7 +349,7 @@ internal sealed partial record ClusterFacts
         .Select(host => check(host!.HostName, Topology, host.Member, host.Etcd)).FirstOrDefault(refusal => refusal is not null);
 
     // Only the host's own record shows that its data is from after a break. A member that was down may have the data from before it.
-    private Timeline? TimelineOf(InspectedHost host)
+    private Timeline? TimelineOf(HostFacts host)
     {
         Timeline? recorded = host.Records.FirstOrDefault(record => record.ClusterId == host.ClusterId)?.Timeline;
         Timeline? known = Timelines.Current?.Lineage.FirstOrDefault(timeline => timeline.ClusterId == host.ClusterId);
@@ -360,8 +366,7 @@ internal sealed partial record ClusterFacts
     // The topology may have been imported while the member ran without its data.
     private string? StoredOthers()
     {
-        EtcdSnapshotMember[] voters =
-            [.. Members.MaxBy(host => host.Position?.Index)?.StoredMembers?.Current.Where(m => !m.IsLearner) ?? []];
+        EtcdSnapshotMember[] voters = StoredVoters;
         EtcdSnapshotMember[] others = [.. voters.Where(voter => !IsInTopology(voter))];
         return HasQuorum || voters.Length < 2 || QuorumRule.IsMajority(voters.Length - others.Length, voters.Length)
             ? null
@@ -371,7 +376,7 @@ internal sealed partial record ClusterFacts
     private bool IsInTopology(EtcdSnapshotMember stored)
         => Topology.Members.Any(member => member.Name == stored.Name || stored.PeerUrls.Contains(member.PeerUrl(Topology)));
 
-    private HostContent ContentOf(InspectedHost? host) => host switch
+    private HostContent ContentOf(HostFacts? host) => host switch
     {
         null or { ClusterId: null, Etcd.ReadFailure: not null } => HostContent.Unreachable,
         { ClusterId: null } => HostContent.NoData,

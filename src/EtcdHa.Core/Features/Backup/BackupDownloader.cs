@@ -38,10 +38,9 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
             DataPosition? position = await HostDatabase.PositionAsync(context.Hosts, member, Source!, token);
             string path = Path.Combine(folder, OtherDatabase.FileName(member, Source!, position?.Revision));
             RemoteFile source = await RemoteFile.OpenAsync(session, Source!, token);
-            string? sha256 = null;
             await SnapshotFile.WriteAsync(
-                path, async file => sha256 = await source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), token),
-                part => Task.Run(() => downloaded.Add(Verified(part, sha256, member, token) with { Path = path }), token),
+                path, file => source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), token),
+                part => Task.Run(() => downloaded.Add(SnapshotVerifier.Read(part, token) with { Path = path }), token),
                 createsFolder: true);
         }
     }
@@ -54,14 +53,15 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
     /// <param name="count">The number of intact backups to download.</param>
     /// <param name="onDownloaded">Receives each backup, newest first.</param>
     /// <exception cref="EtcdClusterException"><c>ScheduledBackupNotFound</c>: no host has a scheduled backup.</exception>
+    /// <exception cref="EtcdHostException"><c>HostFileUnreadable</c>: no backup was found, but a host could not list its own.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> onDownloaded, CancellationToken cancellationToken)
     {
-        var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
+        var found = new ConcurrentBag<(EtcdMember Member, BackupTimerState Host)>();
         await context.ForEachHostAsync(sources, async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenUnlessSilentAsync(member, token);
-            found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
+            found.Add((member, await session.QueryAsync(BackupTimerState.Query(context.Topology, member), token)));
         }, cancellationToken);
 
         // The latest backup does not always have the newest data: a clock may have been wrong, the member may have had no leader, or the
@@ -79,6 +79,22 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
                 .ThenByDescending(g => g.Any(f => f.Backup.ClusterId == current)).ThenByDescending(g => g.Max(f => f.Backup.Time))
                 .SelectMany(g => ClusterHistory.BestFirst(g, f => KnownRevision.Of(f.Backup, f.Member), f => f.Backup.Time)),
         ];
+        EtcdHostException[] unread =
+        [
+            .. from host in found
+               where host.Host.ReadFailure is not null
+               select new EtcdHostException(EtcdError.HostFileUnreadable, host.Member, host.Host.ReadFailure) { Subject = host.Member },
+        ];
+        if (newest.Length == 0 && unread.Length > 0)
+        {
+            throw unread[0];
+        }
+
+        foreach (EtcdHostException error in unread)
+        {
+            context.Events.Warning($"A newer backup may exist. {error.Message}");
+        }
+
         if (newest.Length == 0 && Source is not null)
         {
             throw new EtcdClusterException(EtcdError.DataCopyNotFound, Source, string.Join(", ", sources)) { Subject = context.Topology };
@@ -155,18 +171,6 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         static bool IsTruncated(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    private static EtcdSnapshot Verified(string path, string? sha256, EtcdMember member, CancellationToken cancellationToken)
-    {
-        EtcdSnapshot snapshot = SnapshotVerifier.Read(path, cancellationToken);
-        if (snapshot.Sha256 != sha256)
-        {
-            throw new EtcdClusterException(
-                EtcdError.SnapshotCorrupt, member, "the checksum of the downloaded copy does not match the file on the host");
-        }
-
-        return snapshot;
-    }
-
     private void ReportProgress(EtcdMember member, long received, RemoteFile source)
         => context.Events.Progress(member, $"{EtcdHealthText.Size(received)} of {EtcdHealthText.Size(source.Length)}");
 
@@ -194,17 +198,15 @@ internal sealed class BackupDownloader(ClusterContext context, IReadOnlyList<Etc
         string path = Path.Combine(folder, BackupWriter.SnapshotName);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         RemoteFile source = await RemoteFile.OpenAsync(session, backup.Path, cancellationToken);
-        string? sha256 = null;
         await SnapshotFile.WriteAsync(
-            path,
-            async file => sha256 = await source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), cancellationToken),
+            path, file => source.DownloadAsync(file, bytes => ReportProgress(member, bytes, source), cancellationToken),
             _ => Task.CompletedTask);
         context.Events.Progress(member, "Checking the snapshot");
 
         // Members that have lost data, or that were restored since, would call a good backup different.
         bool isComparable = cluster.Break is null && backup.ClusterId == cluster.Id;
         EtcdSnapshot snapshot = await _inspector.CheckAsync(
-            isComparable ? cluster.View : null, member, Verified(path, sha256, member, cancellationToken), cancellationToken);
+            isComparable ? cluster.View : null, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         string? uid = backup.Uid ?? snapshot.ClusterUid ?? (backup.ClusterId == cluster.Id ? cluster.Uid : null);
         return _inspector.Describe(member, backup.Time, backup.ClusterId, uid, snapshot) with
         {

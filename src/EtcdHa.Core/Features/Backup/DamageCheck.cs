@@ -39,10 +39,10 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         };
     }
 
-    private async Task<InspectedHost> VerifyAsync(InspectedHost host, CancellationToken cancellationToken)
+    private async Task<HostFacts> VerifyAsync(HostFacts host, CancellationToken cancellationToken)
     {
         bool isNeeded = !facts.HasQuorum || facts.NeedsRollback;
-        bool isDown = host.IsDamaged || (host.Etcd.Own.Count == 0 && facts.Causes.Stopping(host.Member) is null);
+        bool isDown = host.IsDamaged || (!host.Etcd.IsRunning && facts.Causes.Stopping(host.Member) is null);
         bool hasOwn = host is { Data.DatabaseSize: not null, Etcd.ReadFailure: null } && !facts.IsForeign(host.Member);
         string own = HostDatabase.PathOf(facts.Topology);
         IEnumerable<string> others = host.OtherDatabases
@@ -62,10 +62,10 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
     }
 
     private async Task<VerifiedDatabase?> VerifyAsync(
-        InspectedHost host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
+        HostFacts host, string path, bool hasEtcdFailed, CancellationToken cancellationToken)
     {
         RemoteFile file = await RemoteFile.OpenAsync(await hosts.OpenAsync(host.Member, cancellationToken), path, cancellationToken);
-        string? damage = await HostDatabase.DamageAsync(hosts, host.Member, path, cancellationToken);
+        string? damage = await HostDatabase.DamageAsync(file, cancellationToken);
         VerifiedDatabase? partly = damage is null ? null : new(damage);
         return file.Length > MaxLength ? partly : await FactLimits.OrAsync(ReadAllAsync(), _ => partly);
 

@@ -77,7 +77,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Plans the installation without running it, and reports any problem that the planner finds.</summary>
     public Task RequireInstallableAsync(CancellationToken cancellationToken)
-        => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
+        => new InstallPlanner(context).PlanAsync(_request, cancellationToken);
 
     /// <summary>
     /// Rejects a host with a different etcd CA. Replaces <see cref="RequireInstallableAsync"/> while the host has old data, because an
@@ -141,7 +141,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <summary>Returns the phases that install the member on its host, and wait until it is healthy.</summary>
     /// <param name="catchUp">How long a joining member may take to receive the cluster's data.</param>
     public Phase[] Install(TimeSpan? catchUp)
-        => new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp } }.Phases;
+    {
+        var installer = new Installer(context, () => _request) { Check = new() { CatchUpTimeout = catchUp } };
+        return Phase.Provisional(() => installer.Phases);
+    }
 
     /// <summary>Waits up to <paramref name="catchUp"/> until the learner has caught up, and promotes it.</summary>
     /// <exception cref="EtcdTimeoutException"><c>LearnerCatchUpTimeout</c>: the member is still a learner, which does not affect the
@@ -279,7 +282,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 throw new EtcdHostException(EtcdError.HostDataInUse, session.HostName, owner.Name) { Subject = owner };
             }
 
-            InspectedHost host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
+            HostFacts host = await MemberRemover.InspectAsync(session, Topology, Member, cancellationToken);
             return await MemberRemover.RemoveAsync(
                 session, Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, onlyData: !Uninstalls(isLeaving));
         }

@@ -406,12 +406,12 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
 
         // The log no longer shows the damage just after the kubelet has restarted the container.
-        Dictionary<string, InspectedHost> judged = now.Hosts.Values
+        Dictionary<string, HostFacts> judged = now.Hosts.Values
             .Select(host => state.Hosts.GetValueOrDefault(host.Member.Name) is { IsDamaged: true } ? host with { LogsDamage = true } : host)
             .ToDictionary(host => host.Member.Name);
         await Checks.RequireQuorumLostAsync(now with { Hosts = judged }, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).Etcd
-            is { Own.Count: > 0 } or { IsKubeletRunning: true, Manifest: not null })];
+            is { IsRunning: true } or { IsKubeletRunning: true, Manifest: not null })];
         if (running.Length > 0)
         {
             // The guard cannot confirm the state of lost members if they are the majority. The operator has confirmed it instead.
@@ -423,7 +423,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     private async Task StopAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken, bool isHealthy = false)
     {
-        InspectedHost host = await MemberRemover.InspectAsync(session, target.Topology, target.Member, cancellationToken);
+        HostFacts host = await MemberRemover.InspectAsync(session, target.Topology, target.Member, cancellationToken);
         await MemberRemover.StopAsync(
             session, target.Topology, host, context.Settings.StopTimeout, context.Log, cancellationToken, isHealthy);
         await new DataRestorer(session, target).MarkStoppedAsync(cancellationToken);

@@ -17,29 +17,33 @@ internal static class StatusSummary
     /// <summary>Returns a message as one line, for a monitoring system.</summary>
     public static string Line(Message message) => string.Join(' ', message.ToString().Split('\n').Select(line => line.Trim()));
 
-    public static string Voters(EtcdQuorum quorum)
-        => $"{quorum.Serving} of {Plural.Of(quorum.Voters, "voter")} {(quorum.HasQuorum is null ? "known to be healthy" : "healthy")}, "
-            + $"{quorum.Quorum} needed for quorum";
+    public static string Voters(EtcdQuorum quorum, ClusterFacts? facts)
+    {
+        int voters = facts?.VoterCount ?? quorum.Voters;
+        bool hasUnknown = quorum.HasQuorum is null || voters > quorum.Voters;
+        return $"{quorum.Serving} of {Plural.Of(voters, "voter")} {(hasUnknown ? "known to be healthy" : "healthy")}, "
+            + $"{(voters / 2) + 1} needed for quorum";
+    }
 
-    public static string Quorum(EtcdQuorum quorum)
-        => $"{Voters(quorum)}."
+    public static string Quorum(EtcdQuorum quorum, ClusterFacts? facts = null)
+        => $"{Voters(quorum, facts)}."
             + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {Plural.Of(quorum.FaultTolerance, "failure")}." : "");
 
     /// <summary>Returns a member's state in a few words. Only a host that answers neither etcd's clients nor SSH is unreachable.</summary>
     public static string HealthOf(EtcdQuorumMember? entry, EtcdMember? member, ClusterFacts? facts)
     {
-        InspectedHost? host = member is null ? null : facts?.HostOf(member);
+        HostFacts? host = member is null ? null : facts?.HostOf(member);
         return (entry, host?.Etcd) switch
         {
-            (_, { MissingMount: not null } etcd) => etcd.Own.Count > 0 ? "running without its disk" : "down, disk not mounted",
-            (_, { ReadFailure: not null } etcd) => etcd.Own.Count > 0 ? "running, data unreadable" : "down, data unreadable",
+            (_, { MissingMount: not null } etcd) => etcd.IsRunning ? "running without its disk" : "down, disk not mounted",
+            (_, { ReadFailure: not null } etcd) => etcd.IsRunning ? "running, data unreadable" : "down, data unreadable",
             (_, not null) when facts!.IsForeign(member!) => "host of another cluster",
             (null, _) => "not a member",
             ({ ServingState: EtcdServingState.Serving }, _) => "healthy",
             ({ HasStarted: false }, _) => "never started",
             (_, { Stopped: not null, MayRun: false }) => "stopped",
-            (_, { Own.Count: 0, DataIds: null }) when member!.UnknownSettings is null => "down, no data found",
-            (_, { Own.Count: 0 }) => "down",
+            (_, { IsRunning: false, DataIds: null }) when member!.UnknownSettings is null => "down, no data found",
+            (_, { IsRunning: false }) => "down",
             (_, not null) when facts!.RoleOf(host!) == HostRole.Leftover => "running with another cluster ID",
             ({ IsLearner: true, Health.MemberId: not null }, _) => "not promoted",
             ({ Health: { MemberId: not null, LeaderId: null } }, _) => "running, no leader",

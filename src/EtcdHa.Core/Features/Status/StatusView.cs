@@ -51,7 +51,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             Id: EtcdFindingId.ApiServerNotReady or EtcdFindingId.ApiServerEndpointsWrong or EtcdFindingId.ApiServerCacheStale,
         });
         string outage = isKubernetesDown ? "Kubernetes does not work. " : "";
-        return ((Message)$"{cluster.Cluster}: {state}. {outage}{StatusSummary.Quorum(cluster.Quorum)}").In(color);
+        return ((Message)$"{cluster.Cluster}: {state}. {outage}{StatusSummary.Quorum(cluster.Quorum, _facts)}").In(color);
     }
 
     private IEnumerable<Message> Members()
@@ -160,11 +160,11 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
             : later.Length == 0;
     }
 
-    // One line, without its command.
+    // One step, with its conditions and its loss, but without its command.
     private static IEnumerable<Message> WayOut(EtcdAction[] later) => later
         .Where(step => (step.Condition & (EtcdActionCondition.CauseRemains | EtcdActionCondition.ProblemPersists)) != 0)
         .OrderBy(step => step.Kind is EtcdActionKind.Start or EtcdActionKind.Inspect).Take(1)
-        .Select(step => (step with { Clauses = ["that cannot be fixed"], Task = step.Task.Summary("").TrimEnd() }).Instructions);
+        .Select(step => StepText.Of(step with { Task = step.Task.Summary("").TrimEnd(), CommandLine = null, Sequel = Message.Empty }));
 
     private IEnumerable<Message> Notes()
     {

@@ -138,7 +138,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return state;
         }
 
-        EtcdPlan? plan = (await new ClusterPlanner(Context).PlanAsync(Install(state, first), cancellationToken)).CompletePlan;
+        EtcdPlan? plan = (await new InstallPlanner(Context).PlanAsync(Install(state, first), cancellationToken)).CompletePlan;
         bool changesNoMember = plan is { IsEmpty: true } && upgrade.Hops.Count == 1 && _held is null;
         bool isTopologyCurrent = (first.ImageTag, first.KubernetesVersion) == (Topology.ImageTag, Topology.KubernetesVersion);
         bool mayBeUpToDate = changesNoMember && !Context.Staging.IsDowngrading && isTopologyCurrent;
@@ -186,7 +186,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         };
         return
         [
-            .. installer.Phases.Select(phase => phase with { OnFailure = token => PauseAsync(installer, token) }),
+            .. Phase.Provisional(() => installer.Phases).Select(phase => phase with { OnFailure = token => PauseAsync(installer, token) }),
             new("update-topology", $"Record etcd {ClusterUpgrade.VersionOf(hop)} in the topology, and wait until the cluster reports it")
             {
                 Pending = Change.OnWorkstation("update the topology"),

@@ -49,7 +49,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         {
             Rows = [.. seen.Rows.Select(row => row.Name == KubeadmCertificates.PeerName ? WithSources(row, answer.Of(routes)) : row)],
             Sources = answer.Of(routes),
-            IsEtcdRunning = answer.Of(etcd).Own.Count > 0,
+            IsEtcdRunning = answer.Of(etcd).IsRunning,
         };
     }
 
@@ -85,8 +85,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         HostSession session, IReadOnlyList<HostQuery> queries, CancellationToken cancellationToken)
         => ObserveAsync(
             session,
-            [HostApiServer.Query, .. queries],
-            reply => CertificateFile.OfApiServer(place.Topology.ControlPlaneCertificatesDirectory, reply?.Of(HostApiServer.Query).Manifest),
+            [ApiServerFacts.Query, .. queries],
+            reply => CertificateFile.OfApiServer(
+                place.Topology.ControlPlaneCertificatesDirectory, reply?.Of(ApiServerFacts.Query).Manifest),
             _ => null,
             cancellationToken);
 

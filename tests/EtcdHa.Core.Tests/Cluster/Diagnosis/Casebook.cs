@@ -81,6 +81,8 @@ internal static class Casebook
         ["disk: I/O error on a member that still serves"] = () => Unreadable(Healthy, "/var/lib/etcd"),
         ["disk: I/O error beside a dead host"] = () => Unreadable(External(Exited, Up, Dead), "/var/lib/etcd"),
         ["disk: I/O error on a shared file system"] = () => Unreadable(Logging(Stacked(Exited), Panic), "/var"),
+        ["disk: I/O error in the backup folder"] = ()
+            => WithFirstHost(Healthy, host => host with { ReadFailures = [new("/var/lib/etcdha/backups", "Input/output error", null)] }),
         ["disk: not mounted on one member"] = () => External(Up, Up, DownWithoutDisk),
         ["disk: not mounted on a single node"] = () => Stacked(EmptyWithoutDisk),
         ["disk: not mounted on three stacked nodes"] = () => Stacked(EmptyWithoutDisk, DownWithoutDisk, DownWithoutDisk),
@@ -232,7 +234,7 @@ internal static class Casebook
         },
     });
 
-    public static ClusterFacts WithFirstHost(ClusterFacts facts, Func<InspectedHost, InspectedHost> change)
+    public static ClusterFacts WithFirstHost(ClusterFacts facts, Func<HostFacts, HostFacts> change)
         => facts.WithHosts(host => host == facts.Hosts[0] ? change(host) : host);
 
     private static ClusterFacts MovedAside()
@@ -283,7 +285,7 @@ internal static class Casebook
         Healthy.Topology.Members.Skip(1).Select(member => new HostCause(
             PeerCertificateRejected, member, "its peer certificate is rejected by infra0", $"Issue a peer certificate for {member}.", [])));
 
-    // CheckedHost has the real texts.
+    // CauseChecks has the real texts.
     private static ClusterFacts OtherCauses() => WithCauses(
         External(Up, Up, Exited),
         from id in (EtcdFindingId[])

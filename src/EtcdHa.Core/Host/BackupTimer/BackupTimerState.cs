@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Host.BackupTimer;
 /// <param name="IsEnabled">Whether the timer is active and enabled at boot.</param>
 /// <param name="HasFailed">Whether the last attempt failed.</param>
 /// <param name="StatusMessage">The message of the last attempt; null if there was none.</param>
-internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? StatusMessage, IReadOnlyList<ScheduledBackup> Backups)
+internal sealed record BackupTimerState(bool IsEnabled, bool HasFailed, string? StatusMessage, IReadOnlyList<ScheduledBackup> Backups)
 {
     /// <summary>Prints the installed schedule for <see cref="ReadSettings"/>.</summary>
     public static readonly string SettingsScript = $$"""
@@ -51,15 +51,19 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     /// <summary>Why the host cannot copy its backups to other storage; null if copying works or is not configured.</summary>
     public string? CopyError { get; init; }
 
+    /// <summary>Null unless <see cref="Backups"/> may be incomplete.</summary>
+    public ReadFailure? ReadFailure { get; init; }
+
     private IReadOnlyList<ClusterRecord> Records { get; init; } = [];
 
-    public static HostQuery<ScheduledBackups> Query(EtcdTopology topology, EtcdMember member)
+    public static HostQuery<BackupTimerState> Query(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         return new(Script, answer => Read(answer) with
         {
             ClusterId = answer.Of(data).Metadata is { } ids ? EtcdIds.Hex(ids.ClusterId) : null,
             Records = answer.Of(ClusterRecord.Query),
+            ReadFailure = ReadFailure.In(BackupScript.Folder, answer).FirstOrDefault(),
         })
         {
             Steps = [new UnitStep(BackupUnits.Timer, [], ""), new UnitStep(BackupUnits.Service, [], "")],
@@ -100,7 +104,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     private static int? Number(HostAnswer answer, string name)
         => int.TryParse(answer.Value(name), NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null;
 
-    private static ScheduledBackups Read(HostAnswer answer)
+    private static BackupTimerState Read(HostAnswer answer)
     {
         UnitState timer = answer.State.Units[BackupUnits.Timer];
         UnitState service = answer.State.Units[BackupUnits.Service];

@@ -19,7 +19,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <param name="Certificates">The CA certificate and the leaf certificates on the host, by file name without extension, such as
 /// <c>etcd/server</c>.</param>
 /// <param name="Operations">The unfinished operations that are recorded on the host.</param>
-internal sealed partial record InspectedHost(
+internal sealed partial record HostFacts(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,
     IReadOnlyList<OperationRecord> Operations)
 {
@@ -31,6 +31,9 @@ internal sealed partial record InspectedHost(
     public IReadOnlyList<ClusterRecord> Records { get; init; } = [];
 
     public IReadOnlyList<ScheduledBackup> Backups { get; init; } = [];
+
+    /// <summary>Why <see cref="Records"/> or <see cref="Backups"/> may be incomplete.</summary>
+    public IReadOnlyList<ReadFailure> ReadFailures { get; init; } = [];
 
     public IReadOnlyList<OtherDatabase> OtherDatabases { get; init; } = [];
 
@@ -44,7 +47,7 @@ internal sealed partial record InspectedHost(
 
     public DataDirectoryState Data { get; init; } = new("", Exists: false, HasMember: false, Metadata: null, WrittenAt: null);
 
-    public ScheduledBackups? BackupTimer { get; init; }
+    public BackupTimerState? BackupTimer { get; init; }
 
     public UnitState? KubeletUnit { get; init; }
 
@@ -82,7 +85,7 @@ internal sealed partial record InspectedHost(
     /// <summary>
     /// etcd commits its database every 100 ms, and when it is stopped. After a crash, only its next start applies the rest.
     /// </summary>
-    public bool MayHaveUnsavedWrites => Etcd.Own.Count == 0;
+    public bool MayHaveUnsavedWrites => !Etcd.IsRunning;
 
     /// <summary>Whether a restore has stopped the Kubernetes components of a stacked member's node.</summary>
     public bool IsControlPlaneStopped { get; init; }
@@ -141,7 +144,7 @@ internal sealed partial record InspectedHost(
     /// <summary>The files besides etcd.yaml that define the etcd pod.</summary>
     public IReadOnlyList<string> OtherEtcdManifests { get; init; } = [];
 
-    /// <inheritdoc cref="HostApiServer.IsInstalledQuery"/>
+    /// <inheritdoc cref="ApiServerFacts.IsInstalledQuery"/>
     public bool HasApiServer { get; init; }
 
     /// <summary>Read only for a stacked member.</summary>
@@ -176,7 +179,7 @@ internal sealed partial record InspectedHost(
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>The etcd version in the manifest; null unless the member is running or was stopped with Stop-EtcdMember.</summary>
-    public Version? Version => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
+    public Version? Version => (Etcd.IsRunning ? Etcd.Manifest : Etcd.Stopped) is null ? null : Etcd.ManifestVersion;
 
     /// <summary>Checks whether a restore has put the host's data in place.</summary>
     /// <param name="restore">The restore's record on any host; null if there is none.</param>
@@ -187,18 +190,18 @@ internal sealed partial record InspectedHost(
 
     public OperationRecord? Recorded(OperationKind kind) => Operations.FirstOrDefault(record => record.Kind == kind);
 
-    public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
+    public static HostQuery<HostFacts> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         HostQuery<RestoreRecord?> restore = RestoreRecord.Query(topology, member);
         HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> certificates = PlacedCertificate.Query(
             KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName), file => member.PathOf(topology, file));
         HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology, member);
-        HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
+        HostQuery<IReadOnlyDictionary<string, string>> texts = InstallFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         HostQuery<DiskSpace?> free = If(FactParts.DiskSpace, DiskSpace.Query(topology.DataDirectory));
         HostQuery<EtcdRunJournal?> holder = If(FactParts.Faults, HostRuns.Holder);
-        HostQuery<ScheduledBackups?> timer = If(FactParts.BackupSchedule, ScheduledBackups.Query(topology, member));
+        HostQuery<BackupTimerState?> timer = If(FactParts.BackupSchedule, BackupTimerState.Query(topology, member));
         HostQuery<KubeletFacts?> kubelet = If(FactParts.Kubelet, KubeletFacts.Query);
         HostQuery<IReadOnlyList<string>?> files = If(FactParts.Files, RemovalPaths.Of(topology, member).ExistingQuery);
         HostQuery<long> restoreBytes = If(FactParts.DiskSpace, RestoreRecord.SizeQuery(topology));
@@ -226,7 +229,7 @@ internal sealed partial record InspectedHost(
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
                 free, holder, timer, kubelet, files, restoreBytes, damage, isStopped, unit, isStacked, folder, node, databases, lost,
-                HostApiServer.IsInstalledQuery, recent, moved, configs, dropIn,
+                ApiServerFacts.IsInstalledQuery, recent, moved, configs, dropIn,
             ],
         };
 
@@ -238,7 +241,7 @@ internal sealed partial record InspectedHost(
             && answer.Of(etcd) is { MayRun: false, Stopped: null, DataIds: null, ReadFailure: null }
             && answer.Of(restore) is null && !answer.Of(OperationRecord.Query).OfType<MemberChangeRecord>().Any();
 
-        InspectedHost Read(HostAnswer answer)
+        HostFacts Read(HostAnswer answer)
             => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
             {
                 Answer = answer,
@@ -256,7 +259,7 @@ internal sealed partial record InspectedHost(
                 OtherEtcdManifests = answer.Of(folder)?.OtherEtcds ?? [],
                 OtherDatabases = answer.Of(databases) ?? [],
                 LostHosts = answer.Of(lost) ?? [],
-                HasApiServer = answer.Of(HostApiServer.IsInstalledQuery),
+                HasApiServer = answer.Of(ApiServerFacts.IsInstalledQuery),
                 RecentLog = answer.Of(recent),
                 MovedManifest = answer.Of(moved),
                 OverridingDropIn = answer.Of(dropIn),
@@ -266,6 +269,7 @@ internal sealed partial record InspectedHost(
                 IsControlPlaneStopped = answer.Of(isStopped),
                 Records = answer.Of(ClusterRecord.Query),
                 Backups = answer.Of(ScheduledBackup.Query),
+                ReadFailures = [.. ReadFailure.In(ClusterRecord.Folder, answer), .. ReadFailure.In(BackupScript.Folder, answer)],
                 KubeadmConfig = topology.Unmanaged.HasFlag(EtcdUnmanagedFiles.KubeadmConfig) ? null
                     : answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
             };
