@@ -41,9 +41,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         {
             using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
             row = row with { CertificateNotAfter = connection.CertificateNotAfter };
-            Task<ReadOutcome> read = ReadAsync(connection, start, timeout, limit.Token);
-            (StatusResponse? status, string refusal) = await LatestStatusAsync(connection, read, start, timeout, limit.Token);
-            ReadOutcome outcome = await read;
+            (ReadOutcome outcome, (StatusResponse? status, string refusal))
+                = await ReadWithStatusAsync(endpoint, connection, start, timeout, limit.Token);
             cancellationToken.ThrowIfCancellationRequested();
 
             // Without its status, a member cannot be assigned to a cluster, and would look like a second one.
@@ -225,6 +224,34 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         return new CancellationTokenSource(timeout, clock ?? TimeProvider.System);
     }
 
+    private static async Task<(ReadOutcome Read, StatusOutcome Status)> ReadWithStatusAsync(
+        EtcdEndpoint endpoint, EtcdConnection connection, long start, TimeSpan timeout, CancellationToken cancellation)
+    {
+        using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<ReadOutcome> read = ReadAsync(connection, start, timeout, reading.Token);
+        StatusOutcome first = await StatusAsync(connection, cancellation);
+        LeaderlessTerm? leaderless = LeaderlessOf(first);
+        EtcdRoute? route = endpoint.Path?.Route;
+        if (leaderless is not null && route?.Leaderless.ContainsKey(leaderless) == true)
+        {
+            await reading.CancelAsync();
+            return (await read, first);
+        }
+
+        StatusOutcome? second = await LateStatusAsync(connection, read, start, timeout, cancellation);
+        ReadOutcome outcome = await read;
+        if (outcome.TimedOut && leaderless is not null && leaderless == LeaderlessOf(second))
+        {
+            route?.Leaderless.TryAdd(leaderless, true);
+        }
+
+        return (outcome, second is { Status: not null } late ? late : first);
+
+        LeaderlessTerm? LeaderlessOf(StatusOutcome? answer) => answer?.Status is { Leader: 0, Header: { } header } status
+            ? new(endpoint.ClientUrl, header.ClusterId, header.MemberId, status.RaftTerm, timeout)
+            : null;
+    }
+
     /// <summary>
     /// Checks health with a linearizable read, or a serializable one on a learner, and retries during an election. The read only counts
     /// keys, so it never fetches a value that a user stored.
@@ -271,23 +298,17 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     /// Requests the status a second time if the health check is about to time out, because the first answer may be outdated. For example, a
     /// leader that has lost its followers still reports itself as leader until an election timeout has passed.
     /// </summary>
-    private static async Task<StatusOutcome> LatestStatusAsync(
+    /// <returns>Null if the read has finished before.</returns>
+    private static async Task<StatusOutcome?> LateStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)
     {
-        StatusOutcome first = await StatusAsync(connection, cancellation);
         TimeSpan late = (timeout * 0.8) - Stopwatch.GetElapsedTime(start);
         if (late > TimeSpan.Zero)
         {
             await read.WaitAsync(late, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        if (read.IsCompleted)
-        {
-            return first;
-        }
-
-        StatusOutcome second = await StatusAsync(connection, cancellation);
-        return second.Status is null ? first : second;
+        return read.IsCompleted ? null : await StatusAsync(connection, cancellation);
     }
 
     private static async Task<StatusOutcome> StatusAsync(EtcdConnection connection, CancellationToken cancellation)

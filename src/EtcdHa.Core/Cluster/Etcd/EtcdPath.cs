@@ -27,6 +27,8 @@ internal sealed class EtcdPath(EtcdRoute route, Uri url, ResolvedSshTarget? host
     private readonly CancellationTokenSource _closing = new();
     private Task<ISshTransport>? _login;
 
+    public EtcdRoute Route => route;
+
     public EtcdEndpoint Endpoint => new(url, order == RouteOrder.SshOnly ? DialTunnelAsync : null) { Path = this };
 
     /// <summary>The SSH host, if the result of the request came through its tunnel.</summary>

@@ -12,6 +12,9 @@ internal enum RouteOrder
     SshOnly,
 }
 
+/// <summary>A member without a leader, as a health check with this timeout has found it.</summary>
+internal sealed record LeaderlessTerm(Uri Url, ulong ClusterId, ulong MemberId, ulong RaftTerm, TimeSpan Timeout);
+
 /// <summary>
 /// How one command reaches etcd's ports: directly, and otherwise through an SSH tunnel to a member's host. Behind a jump host, the tunnel
 /// comes first. Copies share what the command has learned.
@@ -41,6 +44,12 @@ internal sealed record EtcdRoute(ISshConnector? Connector, SshTargetResolver Tar
 
     /// <summary>The last rejected login of each host, with its timestamp.</summary>
     public ConcurrentDictionary<string, (EtcdHaException Error, long At)> Rejections { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// The members that had no leader during a whole health check. Every election raises the Raft term, so a later check that finds the
+    /// same state does not wait for a leader again.
+    /// </summary>
+    public ConcurrentDictionary<LeaderlessTerm, bool> Leaderless { get; } = [];
 
     /// <summary>Returns the way to a URL for one request. The caller must dispose of it afterwards.</summary>
     /// <param name="host">The member from whose host a tunnel connects.</param>
