@@ -20,8 +20,10 @@ internal sealed class StoppedControlPlane
     private const string ApiServer = "kube-apiserver";
     private const string Scheduler = "kube-scheduler";
 
-    // The kubelet's default grace period. An API server that cannot reach etcd uses all of it.
-    private const int GraceSeconds = 30;
+    // These components keep no data. An API server that has watches, or cannot reach etcd, would use the kubelet's whole 30 seconds.
+    private const int GraceSeconds = 3;
+
+    private const int ExitSeconds = 60;
 
     // A kubelet that misses a change in its manifest folder reads the folder again every 20 seconds.
     private const int KubeletSeconds = 25;
@@ -123,7 +125,7 @@ internal sealed class StoppedControlPlane
                 [ -n "$(processes)" ] || break
                 tries=$((tries + 1))
                 [ "$tries" -lt {{patience + (GraceSeconds * 2)}} ] || signal KILL $(processes)
-                [ "$tries" -lt {{patience + (GraceSeconds * 4)}} ] || { echo 'the control plane processes keep running' >&2; exit 1; }
+                [ "$tries" -lt {{patience + (ExitSeconds * 2)}} ] || { echo 'the control plane processes keep running' >&2; exit 1; }
                 sleep 0.5
             done
             """);

@@ -21,11 +21,16 @@ internal sealed class ApiServerHost(
     HostSession session, Func<CancellationToken, Task<ISshTransport>> connect, TimeSpan timeout, OperationLog log, TimeProvider clock)
     : IApiServer
 {
-    // A kubelet normally starts the new pod within a few seconds after the old pod has exited.
+    // A kubelet normally starts a pod within a few seconds.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
+
+    // A static pod that replaces another one waits for it, and is tried again only after 10 to 15 seconds (kubelet: allowPodStart).
+    private static readonly TimeSpan ReplacementTimeout = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan KubeletRestartTimeout = TimeSpan.FromSeconds(60);
 
     private ApiServerFacts? _found;
+    private bool _isReplaced;
 
     public HostSession Session => session;
 
@@ -145,6 +150,7 @@ internal sealed class ApiServerHost(
             .. StepComparer.Compare([step], state).Select(c => c.Change == EtcdChange.Unchanged || !keepsCopy ? c
                 : c with { BackupPath = kept, Reason = $"{c.Reason}; the old file is kept as {kept}" }),
         ];
+        _isReplaced = true;
         return await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
     }
 
@@ -158,6 +164,7 @@ internal sealed class ApiServerHost(
     {
         var poll = new Poll(clock, timeout, ApiServerRollout.Pause);
         long seenAt = clock.GetTimestamp();
+        TimeSpan patience = _isReplaced ? ReplacementTimeout : StartTimeout;
         bool isKubeletRestarted = false;
         string? why;
         do
@@ -169,7 +176,7 @@ internal sealed class ApiServerHost(
                 {
                     seenAt = clock.GetTimestamp();
                 }
-                else if (!isKubeletRestarted && now.IsKubeletRunning && clock.GetElapsedTime(seenAt) >= StartTimeout)
+                else if (!isKubeletRestarted && now.IsKubeletRunning && clock.GetElapsedTime(seenAt) >= patience)
                 {
                     isKubeletRestarted = true;
                     await RestartKubeletAsync(cancellationToken);
@@ -206,7 +213,7 @@ internal sealed class ApiServerHost(
     // forget the old pod and its CrashLoopBackOff delay.
     private async Task RestartKubeletAsync(CancellationToken cancellationToken)
     {
-        log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");
+        log.Verbose($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");
         try
         {
             RemoteOutput restarted = await session.ChangeAsync(

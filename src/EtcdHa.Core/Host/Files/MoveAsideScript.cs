@@ -78,7 +78,7 @@ internal static class MoveAsideScript
     /// Returns a script that stops etcd by moving its manifest away, and waits until the member's processes have exited and the data is not
     /// in use. After a timeout or an interruption it moves the manifest back. Appended commands can do the same with <c>back</c>.
     /// </summary>
-    /// <param name="isForGood">Whether to also wait for 3 seconds without any etcd. The kubelet may start a crash-looping etcd once more
+    /// <param name="isForGood">Whether to also wait for some time without any etcd. The kubelet may start a crash-looping etcd once more
     /// before it notices that the manifest is gone.</param>
     /// <param name="keptAs">Where the manifest goes; null for a timestamped name in the parent of the static pod folder.</param>
     public static string Stop(string manifest, HostEtcd host, string data, TimeSpan wait, bool isForGood, string? keptAs = null)
@@ -95,6 +95,9 @@ internal static class MoveAsideScript
         // Like the kubelet, the script kills a process that has used up its grace period.
         string kill = host.Kubeconfig is null ? ""
             : $"[ \"$(uptime)\" -lt $((began + 30)) ] || signal KILL $(holding_data {PosixShell.Quote(data)})\n";
+
+        // A restarted kubelet has forgotten the pod, so only a start that the container runtime has already begun can follow.
+        int calmSeconds = host.Kubeconfig is null ? 3 : 1;
         string folder = UnixPath.Parent(manifest);
         string aside = UnixPath.Join(UnixPath.Parent(folder), manifest[(folder.Length + 1)..]);
         string to = keptAs is null ? PosixShell.Quote(aside) + ".$stamp" : PosixShell.Quote(keptAs);
@@ -119,7 +122,7 @@ internal static class MoveAsideScript
                     {{kill}}[ "$(uptime)" -lt "$deadline" ] || exit {{StillRunning}}
                 else
                     calm=$((calm + 1))
-                    [ "$calm" -lt {{(isForGood ? 12 : 1)}} ] || break
+                    [ "$calm" -lt {{(isForGood ? 4 * calmSeconds : 1)}} ] || break
                 fi
                 sleep 0.25
             done
