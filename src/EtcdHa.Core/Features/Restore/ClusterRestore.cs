@@ -222,14 +222,15 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         => new(context, () => Install(state, restored(), state.Members)) { Check = new() { AcceptsAlarms = true } };
 
     /// <summary>Clears the alarms from the snapshot. They belong to old members, and NOSPACE would block all writes.</summary>
-    public async Task DisarmAsync(EtcdTopology desired, CancellationToken cancellationToken)
+    /// <returns>False if there were none.</returns>
+    public async Task<bool> DisarmAsync(EtcdTopology desired, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
             () => context.Etcd.CheckAsync(desired, cancellationToken), now => now.Any(row => row.Healthy || row.Alarms.Count > 0),
             cancellationToken);
         if (rows.FirstOrDefault(r => r.Alarms.Count > 0) is not { } armed)
         {
-            return;
+            return false;
         }
 
         // The restore has checked before its first change that the database is smaller than the quota.
@@ -241,6 +242,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         {
             await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Disarm(id, alarm), cancellationToken);
         }
+
+        return true;
     }
 
     /// <exception cref="EtcdTimeoutException"><c>RestoreNotVerified</c>.</exception>

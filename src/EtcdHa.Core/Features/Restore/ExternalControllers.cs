@@ -5,8 +5,9 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>
-/// The controller managers and schedulers of a cluster with external etcd. They stop before the restored members start, because a garbage
-/// collector that remembers an owner as deleted would delete its restored dependents. A problem with them never stops the restore.
+/// The controller managers and schedulers of a cluster with external etcd. A garbage collector that remembers an owner as deleted would
+/// delete its restored dependents. They stop before etcd does, because a kubelet whose API server hangs is slow to stop a pod. A problem
+/// with them never stops the restore.
 /// </summary>
 internal sealed class ExternalControllers(ClusterContext context)
 {

@@ -59,7 +59,10 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         Phase saveSnapshot = stacked
             .StartingAgainOnFailure(SafetySnapshot.Phase("save-snapshot", Context, token => Restore.SaveUndoSnapshotAsync(state, token)))
             .When(state.IsLive);
+        Phase[] stopKubernetes = [stacked.Stop, ApiServers.Controllers.Stop.When(!Hold.Applies)];
         EtcdTopology restored = desired;
+        Installer installer = Restore.Installer(state, () => restored);
+        bool hadAlarms = false;
         return new(Summary(state),
         [
             new("find-restore-tool", "Check that the hosts can run the restore tool of the etcd image")
@@ -93,7 +96,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On([.. empty, .. state.OldHosts.Empty], Stop),
                 Apply = token => Restore.StopAsync(state, [.. empty, .. state.OldHosts.Empty], token),
             },
-            stacked.Stop.When(stopsSurvivor),
+            .. stopsSurvivor ? stopKubernetes : [],
             saveSnapshot.When(stopsSurvivor),
             new Phase("stop-survivor", state.IsLive
                 ? $"Stop all members, and keep the database of {state.Source.Survivor} for the restore"
@@ -107,7 +110,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On(pending, $"write the snapshot and the restored data to the folder {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
-            stacked.Stop.When(!stopsSurvivor),
+            .. stopsSurvivor ? [] : stopKubernetes,
 
             // The snapshot is saved last, so that it misses as few writes as possible.
             saveSnapshot.When(!stopsSurvivor),
@@ -142,12 +145,12 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     Topology = restored;
                 },
             },
-            ApiServers.Controllers.Stop.When(!Hold.Applies),
-            .. Restore.Installer(state, () => restored).Phases,
+            .. Phase.Provisional(() => installer.Phases),
             new("disarm-alarms", "Disarm the alarms that were saved in the snapshot")
             {
                 Pending = Change.OnCluster("disarm the alarms, if there are any"),
-                Apply = token => Restore.DisarmAsync(restored, token),
+                Apply = async token => hadAlarms = await Restore.DisarmAsync(restored, token),
+                WasIdle = () => !hadAlarms,
             },
             new("verify-cluster", "Verify that the member list is correct, and that all members have the same data and accept writes")
             {
