@@ -2,19 +2,21 @@ using static EtcdHa.EtcdFindingId;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>Maps findings to the help topics that contain their runbooks (docs/runbooks).</summary>
+/// <summary>Maps findings to the help topics that contain their runbooks (docs).</summary>
 internal static class Runbooks
 {
     public static string For(EtcdFindingId id, EtcdTopology topology) => "about_EtcdHa_" + id switch
     {
-        QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or ClusterDataLost or MemberUnreachable or MemberDataLost
-            or MemberListGuessed when topology.ManagedBy == EtcdManager.Kubeadm => "RescueStackedCluster",
+        SeparateClusters or ClusterDataLost when topology.ManagedBy == EtcdManager.Kubeadm => "Recovery",
+        QuorumLost or QuorumUnknown or RestoreUnfinished or MemberUnreachable or MemberDataLost or MemberListGuessed
+            when topology.ManagedBy == EtcdManager.Kubeadm => "RescueStackedCluster",
         NotInstalled or NeverStarted or BootstrapEnabled => "Install",
         LocalStateStale or MemberListGuessed or SettingsUnknown => "TakeOverCluster",
         QuorumLost or QuorumUnknown or SeparateClusters or RestoreUnfinished or MemberDataNewer => "DisasterRecovery",
         ObjectRestoreUnfinished => "DeletedObjects",
         ControllersHeld or ObjectsUnreadable => "DamagedDatabase",
         ClusterDataLost => "DataLoss",
+        DataDamaged => "Recovery",
         UpgradeUnfinished => "UpgradeRollback",
         MigrationUnfinished => "MigrateToExternalEtcd",
         CaRotationUnfinished => "RotateCa",
