@@ -235,7 +235,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         if (leaderless is not null && route?.Leaderless.ContainsKey(leaderless) == true)
         {
             await reading.CancelAsync();
-            return (await read, first);
+            ReadOutcome early = await read;
+            return (early.TimedOut ? new(early.Took, NoLeader) : early, first);
         }
 
         StatusOutcome? second = await LateStatusAsync(connection, read, start, timeout, cancellation);

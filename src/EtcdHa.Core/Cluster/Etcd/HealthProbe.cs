@@ -34,9 +34,26 @@ internal sealed class HealthProbe(IEtcdHealthClient client, EtcdRoute route)
     public async Task<IReadOnlyList<EtcdEndpointHealth>> CheckAllAsync(
         EtcdTopology topology, EtcdAccess access, CancellationToken cancellationToken)
     {
-        EtcdEndpointHealth[] rows = await Task.WhenAll(
-            topology.Members.Select(member => CheckAsync(topology, member, access, cancellationToken)));
+        bool mayBeCutShort = !route.Leaderless.IsEmpty;
+        EtcdEndpointHealth[] rows = await CheckEachAsync();
+        if (mayBeCutShort && HasQuorum())
+        {
+            // A member that was not waited for may have voted for the new leader since its answer.
+            route.Leaderless.Clear();
+            rows = await CheckEachAsync();
+        }
+
+        if (HasQuorum())
+        {
+            route.Leaderless.Clear();
+        }
+
         return [.. BootstrapIds.Explain(topology, [.. EtcdStatus.Compare(rows)])];
+
+        Task<EtcdEndpointHealth[]> CheckEachAsync()
+            => Task.WhenAll(topology.Members.Select(member => CheckAsync(topology, member, access, cancellationToken)));
+
+        bool HasQuorum() => rows.Any(row => row.HasQuorum == true);
     }
 
     /// <summary>

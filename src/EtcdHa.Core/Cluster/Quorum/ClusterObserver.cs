@@ -41,7 +41,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     }
 
     /// <param name="disrupted">The members that are about to be stopped or restarted. Their hosts are always inspected. The other hosts are
-    /// inspected only if a member does not respond promptly.</param>
+    /// inspected only if a member does not respond promptly, or has no leader.</param>
     public async Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> disrupted, CancellationToken cancellationToken)
     {
         long at = clock.GetTimestamp();
@@ -52,7 +52,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
         if (await Task.WhenAny(healthCheck, Task.Delay(PromptResponseTime, clock, cancellationToken)) == healthCheck)
         {
             IReadOnlyList<EtcdEndpointHealth> answers = await healthCheck;
-            others = others.Where(m => answers.First(r => r.Member == m).MemberId is null);
+            others = others.Where(m => answers.First(r => r.Member == m) is { MemberId: null } or { LeaderId: null });
         }
 
         await Task.WhenAll(early, ObserveHostAsync(others, HostTimeout, seen, cancellationToken));

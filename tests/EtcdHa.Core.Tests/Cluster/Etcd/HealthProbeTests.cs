@@ -152,6 +152,19 @@ public sealed class HealthProbeTests : IDisposable
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => check);
     }
 
+    [Fact]
+    public async Task A_member_that_was_not_waited_for_is_checked_again_if_another_member_has_a_quorum()
+    {
+        EtcdRoute route = new(null, Targets);
+        HealthProbe probe = new(new Client { HasQuorum = url => url.Host != "10.0.0.6" || route.Leaderless.IsEmpty }, route);
+        route.Leaderless[new(new("https://10.0.0.6:2379"), 1, 1, 2, TimeSpan.FromSeconds(30))] = true;
+
+        IReadOnlyList<EtcdEndpointHealth> rows =
+            await probe.CheckAllAsync(Cluster, new(null!, TimeSpan.FromSeconds(30)), TestContext.Current.CancellationToken);
+
+        Assert.All(rows, row => Assert.True(row.HasQuorum));
+    }
+
     private HealthProbe Probe(IEtcdHealthClient client, ISshConnector? connector, EtcdSshTarget? from = null)
         => new(client, new(connector is null ? null : _connections.CreateConnector(_ => connector), Targets)
         {
@@ -189,6 +202,8 @@ public sealed class HealthProbeTests : IDisposable
 
         public string? MemberId { get; init; }
 
+        public Func<Uri, bool?> HasQuorum { get; init; } = _ => null;
+
         public async Task<EtcdEndpointHealth> CheckAsync(
             EtcdEndpoint endpoint,
             EtcdClientCredentials credentials,
@@ -210,7 +225,7 @@ public sealed class HealthProbeTests : IDisposable
                     await endpoint.ConnectAsync(limit.Token);
                 }
 
-                return row;
+                return row with { HasQuorum = HasQuorum(endpoint.ClientUrl) };
             }
             catch (EtcdConnectionException e)
             {

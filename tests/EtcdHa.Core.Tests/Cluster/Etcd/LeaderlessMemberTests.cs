@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Transport.Ssh.Config;
-using EtcdHa.Core.Transport.Ssh.Target;
 using Etcdserverpb;
 using Microsoft.Extensions.Time.Testing;
 
@@ -50,11 +49,11 @@ public sealed class LeaderlessMemberTests : IAsyncLifetime
     [Fact]
     public async Task A_member_that_still_has_no_leader_in_the_same_term_is_not_waited_for_again()
     {
-        EtcdEndpointHealth first = await TimeOutAsync();
+        await TimeOutAsync();
 
         EtcdEndpointHealth second = await CheckAsync();
 
-        Assert.Equal((false, first.Error), (second.HasQuorum, second.Error));
+        Assert.Equal((false, "etcdserver: no leader"), (second.HasQuorum, second.Error));
     }
 
     [Fact]
@@ -95,7 +94,7 @@ public sealed class LeaderlessMemberTests : IAsyncLifetime
     }
 
     // The clock advances slowly, so that the client receives the second status before its timeout.
-    private async Task<EtcdEndpointHealth> TimeOutAsync()
+    private async Task TimeOutAsync()
     {
         Task<EtcdEndpointHealth> check = CheckAsync();
         while (!check.IsCompleted)
@@ -104,7 +103,7 @@ public sealed class LeaderlessMemberTests : IAsyncLifetime
             await Task.Delay(100, TestContext.Current.CancellationToken);
         }
 
-        return await check;
+        Assert.False((await check).HasQuorum);
     }
 
     private async Task<EtcdEndpointHealth> CheckAsync()
