@@ -21,16 +21,11 @@ internal sealed class ApiServerHost(
     HostSession session, Func<CancellationToken, Task<ISshTransport>> connect, TimeSpan timeout, OperationLog log, TimeProvider clock)
     : IApiServer
 {
-    // A kubelet normally starts a pod within a few seconds.
+    // A kubelet normally starts the new pod within a few seconds after the old pod has exited.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
-
-    // A static pod that replaces another one waits for it, and is tried again only after 10 to 15 seconds (kubelet: allowPodStart).
-    private static readonly TimeSpan ReplacementTimeout = TimeSpan.FromSeconds(2);
-
     private static readonly TimeSpan KubeletRestartTimeout = TimeSpan.FromSeconds(60);
 
     private ApiServerFacts? _found;
-    private bool _isReplaced;
 
     public HostSession Session => session;
 
@@ -44,6 +39,12 @@ internal sealed class ApiServerHost(
     }
 
     public bool Exists => Found.Exists;
+
+    /// <summary>
+    /// Whether the running API server serves data from before a restore. A new manifest then ends it at once. The kubelet would give it 30
+    /// seconds, and would start the new pod only 10 to 15 seconds later (kubelet: allowPodStart).
+    /// </summary>
+    public bool HasStaleCache { get; set; }
 
     /// <summary>Why a change of the manifest cannot restart the API server; null if it can.</summary>
     public string? RestartObstacle
@@ -150,8 +151,14 @@ internal sealed class ApiServerHost(
             .. StepComparer.Compare([step], state).Select(c => c.Change == EtcdChange.Unchanged || !keepsCopy ? c
                 : c with { BackupPath = kept, Reason = $"{c.Reason}; the old file is kept as {kept}" }),
         ];
-        _isReplaced = true;
-        return await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
+        ApiServerFacts? stale = HasStaleCache ? await session.QueryAsync(ApiServerFacts.Query, cancellationToken) : null;
+        EtcdStepResult[] results = await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
+        if (stale is not null)
+        {
+            await RestartKubeletAsync(stale.Processes, cancellationToken);
+        }
+
+        return results;
     }
 
     /// <summary>
@@ -164,7 +171,6 @@ internal sealed class ApiServerHost(
     {
         var poll = new Poll(clock, timeout, ApiServerRollout.Pause);
         long seenAt = clock.GetTimestamp();
-        TimeSpan patience = _isReplaced ? ReplacementTimeout : StartTimeout;
         bool isKubeletRestarted = false;
         string? why;
         do
@@ -176,10 +182,12 @@ internal sealed class ApiServerHost(
                 {
                     seenAt = clock.GetTimestamp();
                 }
-                else if (!isKubeletRestarted && now.IsKubeletRunning && clock.GetElapsedTime(seenAt) >= patience)
+                else if (!isKubeletRestarted && now.IsKubeletRunning && clock.GetElapsedTime(seenAt) >= StartTimeout)
                 {
                     isKubeletRestarted = true;
-                    await RestartKubeletAsync(cancellationToken);
+                    log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. "
+                        + "Running containers are not stopped.");
+                    await RestartKubeletAsync([], cancellationToken);
                 }
 
                 why = ProcessProblem(now, endpoints, old)
@@ -203,7 +211,7 @@ internal sealed class ApiServerHost(
 
         if (now.Processes is [])
         {
-            return "no kube-apiserver process is running";
+            return now.IsKubeletRunning ? "no kube-apiserver process is running" : "the kubelet is not running";
         }
 
         return now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? null : "the API server uses unexpected etcd endpoints";
@@ -211,13 +219,22 @@ internal sealed class ApiServerHost(
 
     // A kubelet that has never reached an API server does not delete the old pod, so the new pod waits forever. A restart makes the kubelet
     // forget the old pod and its CrashLoopBackOff delay.
-    private async Task RestartKubeletAsync(CancellationToken cancellationToken)
+    private async Task RestartKubeletAsync(IEnumerable<ApiServerProcess> toEnd, CancellationToken cancellationToken)
     {
-        log.Verbose($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");
+        IEnumerable<string> known = toEnd.Select(p => string.Create(CultureInfo.InvariantCulture, $"{p.Id}:{p.StartedAt}"));
+        string script = MoveAsideScript.Functions + MoveAsideScript.EndProcesses + $$"""
+            for known in {{PosixShell.Join(known)}}; do
+                for name in TERM KILL; do
+                    ! runs "$known" || signal "$name" "${known%:*}"
+                    for try in 1 2 3 4 5 6 7 8; do ! runs "$known" || sleep 0.25; done
+                done
+            done
+            systemctl restart -- {{MemberSteps.KubeletUnit}}
+
+            """.ReplaceLineEndings("\n");
         try
         {
-            RemoteOutput restarted = await session.ChangeAsync(
-                "restart the kubelet", $"systemctl restart -- {MemberSteps.KubeletUnit}\n", KubeletRestartTimeout, cancellationToken);
+            RemoteOutput restarted = await session.ChangeAsync("restart the kubelet", script, KubeletRestartTimeout, cancellationToken);
             restarted.ThrowIfFailed();
         }
         catch (EtcdHaException e)

@@ -48,7 +48,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     [
         .. On(s => s.NeedsFiles, $"replace the etcd CA and client certificate in {Topology.ControlPlaneCertificatesDirectory}"),
         .. On(s => s.NeedsEndpoints, $"set --etcd-servers to {string.Join(',', Present.ClientUrls())}, also in {KubeadmConfigMap.Name}"),
-        .. On(_ => true, "restart the API server"),
+        .. On(_ => true, "restart the API server and the kubelet"),
         .. On(s => s is { HasAdminConfig: true, NeedsEndpoints: false }, $"update {KubeadmConfigMap.Name}, if it has outdated endpoints"),
     ];
 
@@ -215,6 +215,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
         {
             ControlPlaneHost host = server.Host;
             context.Events.Progress(null, $"Restarting the API server on {server.HostName}");
+            host.ApiServer.HasStaleCache = true;
             if (server.NeedsFiles)
             {
                 host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceCa: true)).Answers);
