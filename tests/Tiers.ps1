@@ -129,13 +129,17 @@ $tiers = @{
     CI      = $test + [ordered] @{
         integration   = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
         kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob kubernetes ($integration + '-class', '*.RealKubernetesTests') } }
+        salvage       = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob salvage ($integration + '-class', '*.DamagedDatabaseTests') } }
         kills         = @{ Needs = 'lab'; Jobs = { New-LabJob kills ($integration + '-class', '*.InterruptionTests') } }
         readme        = @{ Needs = 'lab', 'pester'; Jobs = { New-PesterJob readme '-Readme' } }
 
         # This part also takes any other lab test that is marked [Integration].
         sequences     = @{
             Needs = 'lab'
-            Jobs  = { New-LabJob sequences ($integration + '-class-', '*.RealKubernetesTests', '-class-', '*.InterruptionTests') }
+            Jobs  = {
+                $inOtherParts = 'RealKubernetesTests', 'DamagedDatabaseTests', 'InterruptionTests' | ForEach-Object { '-class-', "*.$_" }
+                New-LabJob sequences ($integration + $inOtherParts)
+            }
         }
         demonstration = $demonstration
 

@@ -61,6 +61,7 @@ public sealed class DamagedDatabaseTests
     }
 
     [LabFact]
+    [Integration]
     public void With_external_etcd_the_restore_needs_the_control_plane_and_another_restore_does_not_end_the_hold()
     {
         const string Restore = "Restore-EtcdCluster ./etcd.yaml -ClusterName prod -ConfirmMemberList";
