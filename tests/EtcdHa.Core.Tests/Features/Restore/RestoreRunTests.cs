@@ -93,7 +93,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Faults73_74_An_interrupted_restore_resumes_with_the_same_token_and_clears_the_NOSPACE_alarm()
+    public async Task An_interrupted_restore_resumes_with_the_same_token_and_clears_the_NOSPACE_alarm()
     {
         await BuildAsync();
         await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);

@@ -160,7 +160,7 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
             session.Run("$topology | Unlock-EtcdHost -StagingPath $staging -Confirm:$false | Out-Null").RequireNoErrors();
             if (members == 3)
             {
-                // Fault 38: an unknown client would be cut off. With -KnownClient it no longer blocks the phase, but the member that does
+                // An unknown client would be cut off. With -KnownClient it no longer blocks the phase, but the member that does
                 // not trust the new CA yet still does.
                 const string Leaves = "$topology | Update-EtcdCertificateAuthority -Phase Reissue -StagingPath $staging -Confirm:$false";
                 using IDisposable client = Faults.Client(hosts[2], hosts[0]);

@@ -21,7 +21,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     private LabHost Witness => _hosts.First(host => host.Root($"ls {MemberData.Manifest} 2>/dev/null || :").Length > 0);
 
     [LabFact]
-    public void Faults22_23_An_interrupted_install_resumes_and_leaves_no_file_half_written()
+    public void An_interrupted_install_resumes_and_leaves_no_file_half_written()
     {
         _interrupter.Folder = OperatorFolder.Create(Path.Combine(clusters.Reset(), "operator"));
         _interrupter.Moments = [0, 1, 2, 3, 5, 8, 13, 21, 34];

@@ -96,7 +96,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         Assert.Empty(_session.Run("$changed | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
-    // Fault 2: a host that goes down midway.
+    // A host that goes down midway.
     [LabFact]
     public void A_power_cut_during_an_install_gives_a_partial_run_with_quorum_and_the_next_run_finishes_it()
     {

@@ -61,7 +61,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     }
 
     [LabFact]
-    public void Faults73_74_A_killed_snapshot_restore_after_total_data_loss_is_resumed_from_another_workstation()
+    public void A_killed_snapshot_restore_after_total_data_loss_is_resumed_from_another_workstation()
     {
         EtcdTopology topology = InstallCluster();
         Etcdctl(topology, "put kept snapshot");

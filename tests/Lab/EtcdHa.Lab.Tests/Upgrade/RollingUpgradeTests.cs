@@ -61,7 +61,7 @@ public sealed class RollingUpgradeTests(OwnClusters clusters)
     }
 
     [LabFact]
-    public void Faults59_60_An_unsupported_flag_blocks_an_upgrade_and_the_path_starts_at_the_oldest_member()
+    public void An_unsupported_flag_blocks_an_upgrade_and_the_path_starts_at_the_oldest_member()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0 -ExtraArgs enable-v2=true", out _);
