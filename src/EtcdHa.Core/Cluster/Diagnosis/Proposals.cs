@@ -152,7 +152,7 @@ internal sealed class Proposals(ClusterFacts facts)
         => proposal.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");
 
     public Proposal IfNoOtherMember(Proposal proposal)
-        => proposal.If(EtcdActionCondition.NoOtherMemberExists, $"the cluster has no node besides {Names(Topology.Members)}");
+        => proposal.If(EtcdActionCondition.NoOtherMemberExists, $"no node besides {Names(Topology.Members)} is left");
 
     /// <summary>Returns a command that works on all members.</summary>
     public Proposal OnCluster(string description, string cmdlet, ClusterOperation operation)
