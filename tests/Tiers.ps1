@@ -121,6 +121,19 @@ $test = [ordered] @{
     lifecycle  = @{ Needs = 'lab'; Jobs = { New-LabJob lifecycle '-trait', 'tier=smoke' } }
 }
 
+# The lab's test classes that have a part of their own in CI.
+$ciClasses = @{
+    kubernetes = 'RealKubernetesTests'
+    salvage    = 'DamagedDatabaseTests'
+    kills      = 'InterruptionTests'
+    members    = 'UninstallTests', 'DataTests', 'MemberTests', 'MembershipTests'
+}
+
+function New-CiJob {
+    param([string] $Name)
+    New-LabJob $Name ($integration + ($ciClasses[$Name] | ForEach-Object { '-class', "*.$_" }))
+}
+
 $tiers = @{
     Unit    = @{ unit = $unit }
 
@@ -128,19 +141,17 @@ $tiers = @{
 
     CI      = $test + [ordered] @{
         integration   = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
-        kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob kubernetes ($integration + '-class', '*.RealKubernetesTests') } }
-        salvage       = @{ Needs = 'lab', 'real'; Jobs = { New-LabJob salvage ($integration + '-class', '*.DamagedDatabaseTests') } }
-        kills         = @{ Needs = 'lab'; Jobs = { New-LabJob kills ($integration + '-class', '*.InterruptionTests') } }
+        kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob kubernetes } }
+        salvage       = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob salvage } }
+        kills         = @{ Needs = 'lab'; Jobs = { New-CiJob kills } }
         readme        = @{ Needs = 'lab', 'pester'; Jobs = { New-PesterJob readme '-Readme' } }
 
         # This part also takes any other lab test that is marked [Integration].
         sequences     = @{
             Needs = 'lab'
-            Jobs  = {
-                $inOtherParts = 'RealKubernetesTests', 'DamagedDatabaseTests', 'InterruptionTests' | ForEach-Object { '-class-', "*.$_" }
-                New-LabJob sequences ($integration + $inOtherParts)
-            }
+            Jobs  = { New-LabJob sequences ($integration + ($ciClasses.Values | Write-Output | ForEach-Object { '-class-', "*.$_" })) }
         }
+        members       = @{ Needs = 'lab'; Jobs = { New-CiJob members } }
         demonstration = $demonstration
 
         # The build checks the code style and runs the analyzers. "dotnet format" would compile everything again to do the same.

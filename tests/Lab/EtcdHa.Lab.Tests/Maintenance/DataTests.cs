@@ -29,6 +29,7 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
+    [Integration]
     public async Task Online_and_offline_defragmentation_fail_no_write()
     {
         const string Optimize =

@@ -8,6 +8,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(4);
 
     [LabFact]
+    [Integration]
     public async Task A_learner_that_never_starts_is_shown_and_removed_by_its_ID_and_no_write_fails()
     {
         Assert.All(Members(), m => Assert.Equal(

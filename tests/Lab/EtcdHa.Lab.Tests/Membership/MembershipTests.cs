@@ -121,6 +121,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [Integration]
     public async Task A_member_moves_to_a_reachable_address_and_is_renamed_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

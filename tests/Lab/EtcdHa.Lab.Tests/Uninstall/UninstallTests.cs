@@ -13,6 +13,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
     public void Dispose() => _session.Dispose();
 
     [LabFact]
+    [Integration]
     public async Task Only_one_of_two_concurrent_removals_succeeds_and_an_uninstall_keeps_all_files_and_is_repeatable()
     {
         IReadOnlyList<LabHost> hosts = Build(out string staging);
