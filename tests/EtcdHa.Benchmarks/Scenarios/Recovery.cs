@@ -5,8 +5,8 @@ internal static class Recovery
 {
     private const int Megabytes = 400;
 
-    // Just below etcd's default quota of 2 GiB.
-    private const int LargeMegabytes = 2000;
+    // With the overhead of the database, 2000 MB of values exceed etcd's default quota of 2 GiB.
+    private const int LargeMegabytes = 1900;
 
     public static async IAsyncEnumerable<Row> BackupAsync(Bench bench, int rounds)
     {
@@ -87,7 +87,7 @@ internal static class Recovery
         return new($"Restore, {Size(megabytes)}", took[1], "parallel copy, `etcdutl snapshot restore`, start", took[0]) { Target = 1.5 };
     }
 
-    private static string Size(int megabytes) => megabytes < 1000 ? $"{megabytes} MB" : $"{megabytes / 1000} GB";
+    private static string Size(int megabytes) => megabytes < 1000 ? $"{megabytes} MB" : $"{(megabytes + 500) / 1000} GB";
 
     private static async Task<LabCluster> BackedUpClusterAsync(Bench bench, int megabytes)
     {
