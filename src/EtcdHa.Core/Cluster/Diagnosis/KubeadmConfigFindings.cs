@@ -54,7 +54,7 @@ internal static class KubeadmConfigFindings
             bool mayExplainExit = CauseFindings.IsCrashLooping(facts, host) && !CauseFindings.IsExplained(facts, host.Member)
                 && StartVerdict.HasUsableData(facts, host.Member);
             IEnumerable<string> differences = ignored.Take(MaxFlags).Select(flag => flag.Name == InitialCluster
-                ? $"--{InitialCluster} lacks some of {string.Join(", ", EtcdClusterMember.ListOf(flag.Value).Select(entry => entry.Name))}"
+                ? $"--{InitialCluster} lacks {string.Join(", ", MissingPeers(facts, flag.Value, settings))}"
                 : $"--{flag.Name} is {Redaction.Value(flag.Name, settings[flag.Name] ?? "not set")}, "
                     + $"not {Redaction.Value(flag.Name, flag.Value)}");
             string more = ignored.Length > MaxFlags ? $"; and {ignored.Length - MaxFlags} more" : "";
@@ -106,12 +106,17 @@ internal static class KubeadmConfigFindings
         }
     }
 
-    // etcd reads the bootstrap flags only at its first start, so they matter only if the cluster lacks a member.
-    private static IEnumerable<EtcdNameValue> Contradicted(ClusterFacts facts, KubeadmFile file, EtcdCommandLine settings)
+    private static IEnumerable<string> MissingPeers(ClusterFacts facts, string initialCluster, EtcdCommandLine settings)
     {
         IEnumerable<string?> peers =
             EtcdClusterMember.ListOf(settings[InitialCluster] ?? "").Concat(facts.MemberList ?? []).Select(entry => entry.Host);
-        if (file[InitialCluster] is { } cluster && EtcdClusterMember.ListOf(cluster).Any(entry => !peers.Contains(entry.Host)))
+        return EtcdClusterMember.ListOf(initialCluster).Where(entry => !peers.Contains(entry.Host)).Select(entry => entry.Name);
+    }
+
+    // etcd reads the bootstrap flags only at its first start, so they matter only if the cluster lacks a member.
+    private static IEnumerable<EtcdNameValue> Contradicted(ClusterFacts facts, KubeadmFile file, EtcdCommandLine settings)
+    {
+        if (file[InitialCluster] is { } cluster && MissingPeers(facts, cluster, settings).Any())
         {
             yield return new(InitialCluster, cluster);
         }

@@ -131,7 +131,8 @@ internal static class RecentLogFindings
     private static IEnumerable<Finding> OfLimits(ClusterFacts facts) =>
         from row in facts.Measurements
         where row is { Passed: false, Metric: EtcdMetric.WalFsync or EtcdMetric.BackendCommit or EtcdMetric.PeerRoundTrip }
-        group string.Create(CultureInfo.InvariantCulture, $"{row.Metric} {row.Value:0.###} s (limit {row.Limit} s)") by row.Member into slow
+        let metric = row.Peer.Length == 0 ? $"{row.Metric}" : $"{row.Metric} to {row.Peer}"
+        group string.Create(CultureInfo.InvariantCulture, $"{metric} {row.Value:0.###} s (limit {row.Limit} s)") by row.Member into slow
         select new Finding(
             LatencyHigh, Info, slow.Key.Name, $"since etcd's start, the 99th percentile is {string.Join(", ", slow)}", Proposals.Measure);
 

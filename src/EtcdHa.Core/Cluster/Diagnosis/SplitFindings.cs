@@ -17,20 +17,23 @@ internal static class SplitFindings
         }
 
         // A side that a restore has made from the other one is probably the cluster now.
-        IReadOnlyList<EtcdMember>[] sides = [.. facts.Sides.OrderBy(side => !side.Select(facts.HostOf).Any(IsRestored))];
+        string[] earlierIds = [.. facts.OwnHosts.Select(host => host.ClusterId).Append(facts.ClusterId).OfType<string>()];
+        IReadOnlyList<EtcdMember>[] sides = [.. facts.Sides.OrderBy(side => !IsRestored(side))];
         IEnumerable<Proposal> keep = sides.SelectMany(side => Keep(facts, side, [.. sides.SelectMany(other => other).Except(side)]));
         yield return new(
             EtcdFindingId.SeparateClusters, Critical, null,
             $"the hosts run {sides.Length} separate clusters, and a write to one does not reach the others: "
-                + string.Join("; ", sides.Select(side => Describe(facts, side))),
+                + string.Join("; ", sides.Select(side => Describe(facts, side) + Origin(side))),
             keep.Concat(RestoreAdvice.Of(facts).Where(step => step.Kind is EtcdActionKind.Restore or EtcdActionKind.FetchCopy)))
         {
             Hold = new("you must choose between the separate clusters first"),
         };
 
-        bool IsRestored(HostFacts? host)
-            => host?.Records.Any(
-                record => record.ClusterId == host.ClusterId && record.Timeline.IsRestoredSince(facts.ClusterId ?? "")) == true;
+        string Origin(IReadOnlyList<EtcdMember> side)
+            => IsRestored(side) ? $", and {(side.Count == 1 ? "was" : "were")} created by a restore of the cluster" : "";
+
+        bool IsRestored(IReadOnlyList<EtcdMember> side) => side.Select(facts.HostOf).OfType<HostFacts>().Any(host => host.Records.Any(
+            record => record.ClusterId == host.ClusterId && earlierIds.Any(record.Timeline.IsRestoredSince)));
     }
 
     public static IEnumerable<Finding> OfReturnedHosts(ClusterFacts facts)

@@ -111,6 +111,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         {
             EtcdDataCopyRelation.History => "this cluster",
             EtcdDataCopyRelation.RolledBack => "discarded by a restore",
+            EtcdDataCopyRelation.AfterBreak when _facts?.IsSplit == true => "diverged from this cluster",
             EtcdDataCopyRelation.AfterBreak => "from after the loss",
             EtcdDataCopyRelation.OtherTimeline => "another timeline",
             EtcdDataCopyRelation.OtherCluster => "another cluster",
@@ -119,7 +120,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         string?[] facts = copy.Revision is not { } revision ? [] :
         [
             $"revision {revision}",
-            copy.Keys is { } keys ? $"{keys} keys" : null,
+            copy.Keys is { } keys ? Plural.Of(keys, "key") : null,
             copy.Time is { } time ? $"{ReportText.Moment(time)} UTC" : null,
             relation,
         ];

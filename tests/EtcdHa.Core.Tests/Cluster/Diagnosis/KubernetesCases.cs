@@ -42,7 +42,18 @@ internal static class KubernetesCases
             => Logging(Every(LogEventKind.Warning, 20, "apply request took too long")) with
             {
                 Measurements =
-                [new() { Topology = Healthy.Topology, Member = First, Metric = EtcdMetric.WalFsync, Value = 0.15, Limit = 0.01 }],
+                [
+                    new() { Topology = Healthy.Topology, Member = First, Metric = EtcdMetric.WalFsync, Value = 0.15, Limit = 0.01 },
+                    new()
+                    {
+                        Topology = Healthy.Topology,
+                        Member = First,
+                        Metric = EtcdMetric.PeerRoundTrip,
+                        Peer = "infra1",
+                        Value = 0.4,
+                        Limit = 0.15,
+                    },
+                ],
             },
 
         ["kubernetes: no lease, and no login"] = () => With(Idle, Unknown),

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Features.Status;
 using EtcdHa.Core.Tests.Engine;
 using static EtcdHa.EtcdActionCondition;
@@ -29,6 +30,24 @@ public sealed class SplitTests
         Assert.Contains("-FromMember infra0 -ClusterName prod -Rollback", split.Actions[1].Command, StringComparison.Ordinal);
         Assert.All(status.NextSteps, step => Assert.NotEqual(None, step.Condition));
         Assert.Equal(EtcdError.ClusterSplit, new ChangeRequest(ClusterOperation.Install, Topology.Members).Refusal(facts)?.Id);
+    }
+
+    [Fact]
+    public async Task A_split_after_a_restore_says_which_side_is_restored_and_claims_no_loss()
+    {
+        ClusterFacts facts = await ObserveAsync("beef", othersHaveQuorum: true);
+        Timeline restored = new Timeline(Topology.ClusterId!).Next("beef", 0, TimelineOrigin.Fork, revision: 150);
+        HostFacts first = facts.Hosts[0] with
+        {
+            Etcd = facts.Hosts[0].Etcd with { DataIds = new(MemberId: 1, ClusterId: 0xbeef) },
+            Data = facts.Hosts[0].Data with { Metadata = new(MemberId: 1, ClusterId: 0xbeef) },
+            Records = [new(restored, ModelFacts.Uid, 900)],
+        };
+
+        string text = StatusView.Of(ClusterStatus.Of(facts with { Hosts = [first, .. facts.Hosts.Skip(1)] })).ToString();
+
+        Wording.Mentions(text, "infra0 has 3 keys at revision 900, and was created by a restore");
+        Assert.DoesNotContain("after the loss", text, StringComparison.Ordinal);
     }
 
     [Fact]
