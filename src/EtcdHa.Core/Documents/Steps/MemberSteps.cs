@@ -176,6 +176,9 @@ internal static class MemberSteps
     /// <summary>The shell pattern of the manifests that were moved aside. The time in the name makes the last the newest.</summary>
     public const string MovedManifests = "/etc/kubernetes/etcd.yaml.[0-9]*Z";
 
+    /// <summary>The same for the manifests of stopped members.</summary>
+    public const string MovedStoppedManifests = "/etc/kubernetes/etcd.yaml.stopped.[0-9]*Z";
+
     private static FileStep RootFile(string path, string text, string stageIn)
         => new(path, Utf8(text), HostStep.RootOwner, FileMode, stageIn);
 

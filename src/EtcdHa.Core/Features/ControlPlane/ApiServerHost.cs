@@ -155,7 +155,7 @@ internal sealed class ApiServerHost(
         EtcdStepResult[] results = await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
         if (stale is not null)
         {
-            await RestartKubeletAsync(stale.Processes, cancellationToken);
+            await RestartKubeletAsync(endFirst: stale.Processes, cancellationToken);
         }
 
         return results;
@@ -187,7 +187,7 @@ internal sealed class ApiServerHost(
                     isKubeletRestarted = true;
                     log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. "
                         + "Running containers are not stopped.");
-                    await RestartKubeletAsync([], cancellationToken);
+                    await RestartKubeletAsync(endFirst: [], cancellationToken);
                 }
 
                 why = ProcessProblem(now, endpoints, old)
@@ -219,9 +219,9 @@ internal sealed class ApiServerHost(
 
     // A kubelet that has never reached an API server does not delete the old pod, so the new pod waits forever. A restart makes the kubelet
     // forget the old pod and its CrashLoopBackOff delay.
-    private async Task RestartKubeletAsync(IEnumerable<ApiServerProcess> toEnd, CancellationToken cancellationToken)
+    private async Task RestartKubeletAsync(IEnumerable<ApiServerProcess> endFirst, CancellationToken cancellationToken)
     {
-        IEnumerable<string> known = toEnd.Select(p => string.Create(CultureInfo.InvariantCulture, $"{p.Id}:{p.StartedAt}"));
+        IEnumerable<string> known = endFirst.Select(p => string.Create(CultureInfo.InvariantCulture, $"{p.Id}:{p.StartedAt}"));
         string script = MoveAsideScript.Functions + MoveAsideScript.EndProcesses + $$"""
             for known in {{PosixShell.Join(known)}}; do
                 for name in TERM KILL; do

@@ -16,7 +16,7 @@ internal sealed record MovedManifest(string Path, string Text, EtcdCommandLine S
         if [ -e {{MemberSteps.ManifestPath}} ] || [ -e {{MemberSteps.StoppedManifestPath}} ]; then exit 0; fi
         find /etc/kubernetes /root /home /tmp -xdev -maxdepth 3 -type f -user 0 ! -perm -002 -name '*etcd*.y*ml*' -size -64k \
             ! -path '*[!A-Za-z0-9/._~-]*' ! -path '{{MemberSteps.MovedManifests}}*' \
-            ! -path '{{MemberSteps.StoppedManifestPath}}.[0-9]*Z' 2>/dev/null | head -n 50 |
+            ! -path '{{MemberSteps.MovedStoppedManifests}}' 2>/dev/null | head -n 50 |
             xargs -r grep -lE '^kind: *"?Pod' | xargs -r ls -1tc | head -n 5 | while IFS= read -r file; do
             text=$({ [ "$(stat -L -c %u /dev/stdin)" != 0 ] || base64 -w0; } < "$file") || continue
             printf 'moved-manifest|%s|%s\n' "$file" "$text"
