@@ -89,7 +89,9 @@ internal static class ControlPlaneHost
             sed -e /--encryption-provider-config/d -e '/^    - kube-apiserver$/a\    - --encryption-provider-config={file}' \
                 manifests/kube-apiserver.yaml > kube-apiserver.yaml
             mv kube-apiserver.yaml manifests/
-            until pgrep -ax kube-apiserver | grep -q {file} && kubectl --kubeconfig admin.conf get --raw /readyz; do sleep 1; done
+            # The old API server can still answer while the new one starts.
+            until pgrep -ax kube-apiserver | grep -q {file} && ! pgrep -ax kube-apiserver | grep -qv {file} &&
+                kubectl --kubeconfig admin.conf --server https://{host.Address}:6443 get --raw /readyz; do sleep 1; done
             """,
             timeoutSec: 240);
     }

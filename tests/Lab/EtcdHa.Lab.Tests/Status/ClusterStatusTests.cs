@@ -19,7 +19,7 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
 
         using IDisposable _ = Hosts[2].Inject("pkill -STOP -x etcd", "pkill -CONT -x etcd");
         object[] plugin = Run<object>($"$status = {Status} | Export-EtcdStatus -Format Nagios; \"$status\"; $status.ExitCode").ToArray();
-        Assert.Matches($@"{EtcdClusterState.AtRisk}, 2\D+3[^;]+; {Hosts[2].Name}: ", (string)plugin[0]);
+        Assert.Contains($"AtRisk, 2 of 3 healthy: {Hosts[2].Name}: ", (string)plugin[0], StringComparison.Ordinal);
         Assert.Equal(1, plugin[1]);
     }
 
@@ -61,15 +61,15 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
     }
 
     [LabFact]
-    public void Status_members_and_recovery_options_recommend_replacing_a_dead_host()
+    public void The_status_recommends_replacing_a_dead_host_whose_member_has_an_unknown_state()
     {
         string repair = $"Repair-EtcdMember -Member {Hosts[2].Name} -Address <new host>";
         using IDisposable _ = Firewall.Drop($"ip daddr {Hosts[2].Address} tcp dport {{ 22, 2379, 2380 }}");
 
-        Assert.All(["Get-EtcdCluster", "Get-EtcdMember"], command =>
-        {
-            string shown = Run<string>($"$rows = $topology | {command} -StagingPath $staging; $rows | Out-String -Width 300").Single();
-            Assert.Contains(repair, shown, StringComparison.Ordinal);
-        });
+        string shown = Run<string>($"{Status} | Out-String -Width 300").Single();
+        EtcdMemberStatus member = Run<EtcdMemberStatus>($"$topology | Get-EtcdMember -StagingPath $staging")[2];
+
+        Assert.Contains(repair, shown, StringComparison.Ordinal);
+        Assert.Equal(EtcdMemberState.Unknown, member.State);
     }
 }
