@@ -75,6 +75,11 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             ? CommandText.RefreshPipeline(folder.TopologyPath, folder.Path)
             : CommandText.Refresh(topology, folder.Path);
         Message hint = keyPath is null ? " If a host has the key, download it with:" + download.Append("-IncludeCaKey") : "";
+        if (keyPath is null && topology.ClusterId is not null)
+        {
+            hint += "If the key is lost, create a new CA with Update-EtcdCertificateAuthority.";
+        }
+
         return new(EtcdError.CaKeyMissing, keyPath ?? _keyPath, owner, string.Join(", ", names), hint);
     }
 

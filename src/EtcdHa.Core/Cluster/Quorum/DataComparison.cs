@@ -30,12 +30,19 @@ internal static class DataComparison
     }
 
     /// <summary>Throws unless all members hold the same data.</summary>
+    /// <param name="absent">The members that are not expected to answer.</param>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>: the members' data differs. <c>DataComparisonFailed</c>: the data
     /// could not be compared.</exception>
-    public static async Task RequireSameAsync(IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
+    public static async Task RequireSameAsync(
+        IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken, IReadOnlyList<EtcdMember>? absent = null)
     {
         EtcdDataComparison[] others =
-            [.. (await CompareAsync(health, view, cancellationToken)).Where(r => r.State != EtcdDataState.Consistent)];
+        [
+            .. from row in await CompareAsync(health, view, cancellationToken)
+               where row.State != EtcdDataState.Consistent
+               where row.State != EtcdDataState.Unknown || absent?.Any(member => member.Name == row.Member?.Name) != true
+               select row,
+        ];
         if (others.Length > 0)
         {
             throw ErrorOf(view, others);
@@ -64,11 +71,12 @@ internal static class DataComparison
     /// <summary>Like <see cref="RequireSameAsync"/>, but only warns if the data cannot be compared.</summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
     public static async Task CheckAsync(
-        IEtcdClusterClient health, ClusterView view, Action<Message> warn, CancellationToken cancellationToken)
+        IEtcdClusterClient health, ClusterView view, Action<Message> warn, CancellationToken cancellationToken,
+        IReadOnlyList<EtcdMember>? absent = null)
     {
         try
         {
-            await RequireSameAsync(health, view, cancellationToken);
+            await RequireSameAsync(health, view, cancellationToken, absent);
         }
         catch (EtcdClusterException e) when (e.Id == EtcdError.DataComparisonFailed)
         {

@@ -108,14 +108,18 @@ internal sealed record InstallCheck
         IEnumerable<IReadOnlyList<CheckedFile>> found = planned.Plan.IsEmpty
             ? planned.Facts.Select(facts => facts.Answer.Of(FilesOf(facts.Target)))
             : await context.ObserveHostsAsync(request, ObserveAsync, cancellationToken);
-        string[] invalid =
-        [
-            .. found.SelectMany(host => host).Select(file => file.Row).Where(row => !row.Passed)
-                .Select(row => $"{row.Member}: {row.Path}: {string.Join(", ", row.Findings)}"),
-        ];
-        if (invalid.Length > 0)
+        ILookup<bool, string> byExpected = found.SelectMany(host => host).Select(file => file.Row).Where(row => !row.Passed)
+            .ToLookup(row => row.IsExpected, row => $"{row.Member}: {row.Path}: {string.Join(", ", row.Findings)}");
+
+        // No installation deletes a file that it has not written, so a failure would repeat, and would leave a new member a learner.
+        foreach (string unexpected in byExpected[false])
         {
-            context.Events.Failed(new EtcdHostException(EtcdError.ClusterFilesMismatch, string.Join("; ", invalid))
+            context.Events.Warning($"{unexpected}. Keep a copy if you need the file, and delete it from the host.");
+        }
+
+        if (byExpected[true].Any())
+        {
+            context.Events.Failed(new EtcdHostException(EtcdError.ClusterFilesMismatch, string.Join("; ", byExpected[true]))
             {
                 Subject = context.Topology,
             });

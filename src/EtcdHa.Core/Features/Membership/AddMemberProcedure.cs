@@ -7,9 +7,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Membership;
 
 /// <param name="IsListed">Whether an interrupted run has already added the member to etcd's member list.</param>
-/// <param name="HasOldData">Whether the host has the data of a removed member of this cluster, with which etcd never lets a member
-/// rejoin.</param>
-internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
+/// <param name="HasEarlierMember">Whether the host must be cleared first. etcd never lets a removed member rejoin with its data.</param>
+internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasEarlierMember, int MembersBefore)
 {
     /// <summary>
     /// Whether an interrupted run has already passed the preflight. It is not repeated, because the partly configured host would fail it.
@@ -39,16 +38,16 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
                 [
                     joining.RequireSafeJoinAsync,
                     .. state.HasOldCertificates ? [] : (PhaseAction[])[token => Task.Run(CertificatesOf(joining).ToIssue, token)],
-                    state.HasOldData || state.HasOldCertificates ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
+                    state.HasEarlierMember || state.HasOldCertificates ? joining.RequireSameCaAsync : joining.RequireInstallableAsync,
                 ],
             },
             CertificateReissue.For(Context.With(joining.Topology), [member]).When(state.HasOldCertificates),
-            joining.ClearHost("clear-host", isLeaving: false).When(state.HasOldData),
+            joining.ClearHost("clear-host", isLeaving: false).When(state.HasEarlierMember),
             .. Join(joining, state.IsListed),
             .. Finish(joining, joining.Topology, EtcdMembershipStatus.Joined, bootstrapWarning),
         ])
         {
-            Preflight = state.IsResumed ? null : joining.Preflight(isCleared: state.HasOldData),
+            Preflight = state.IsResumed ? null : joining.Preflight(isCleared: state.HasEarlierMember),
             Lock = joining.LockAsync,
         };
     }
@@ -62,7 +61,8 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember adde
         ClusterMembership joining = For(Validated(Current with { Members = members }), added);
         await joining.RequireNotForeignAsync(cancellationToken);
         bool isListed = Listed(added) is not null;
-        return new(joining, isListed, !isListed && await joining.HasOldDataAsync(cancellationToken), Context.Facts.Quorum.Members.Count)
+        bool hasEarlierMember = !isListed && await joining.HasEarlierMemberAsync(cancellationToken);
+        return new(joining, isListed, hasEarlierMember, Context.Facts.Quorum.Members.Count)
         {
             HasOldCertificates = !isListed && CertificatesOf(joining).CanReplaceInvalid,
             IsResumed = Listed(added) is { HasStarted: true }

@@ -129,10 +129,26 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public async Task<bool> IsRecordedAsync(MemberChangeRecord record, CancellationToken cancellationToken)
         => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken)).Contains(record);
 
-    /// <summary>Checks whether the member's host has data of this cluster.</summary>
-    public async Task<bool> HasOldDataAsync(CancellationToken cancellationToken)
-        => (await _quorumGuard.ObserveHostAsync(Member, cancellationToken)).Data.Owner
-            is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
+    /// <summary>
+    /// Checks whether the host of a member that the cluster does not list has data of this cluster, or the manifest of a stopped member.
+    /// </summary>
+    /// <exception cref="EtcdHostException">The errors of <see cref="StaleData.Refusal"/>, for a stopped member of another
+    /// cluster.</exception>
+    public async Task<bool> HasEarlierMemberAsync(CancellationToken cancellationToken)
+    {
+        HostEtcd host = await _quorumGuard.ObserveHostAsync(Member, cancellationToken);
+        if (host.Data.Owner is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster)
+        {
+            return true;
+        }
+
+        if (host is { Stopped: not null, Data.Owner: not EtcdDataOwner.None } && install.StaleData != EtcdStaleData.MoveAside)
+        {
+            throw StaleData.Refusal(context.Hosts.NameOf(Member), Member, install.StaleData, host.Data);
+        }
+
+        return host.Stopped is not null;
+    }
 
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public Task AddLearnerAsync(CancellationToken cancellationToken)

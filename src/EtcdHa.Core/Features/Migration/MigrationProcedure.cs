@@ -98,7 +98,7 @@ internal sealed class MigrationProcedure(ClusterContext context, IReadOnlyList<E
             ClusterMembership joining = For(Topologies.Combined, member);
             await joining.RequireNotForeignAsync(cancellationToken);
             await RequireOwnHostAsync(state, member, cancellationToken);
-            if (!state.IsListed(member) && await joining.HasOldDataAsync(cancellationToken))
+            if (!state.IsListed(member) && await joining.HasEarlierMemberAsync(cancellationToken))
             {
                 withOldData.Add(member);
             }

@@ -259,7 +259,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
 
         RequirePlanned(view.Quorum);
-        await DataComparison.CheckAsync(context.Etcd, view, context.Events.Warning, cancellationToken);
+        await DataComparison.CheckAsync(context.Etcd, view, context.Events.Warning, cancellationToken, absent: state.Missing);
         foreach (EtcdMember member in state.Members)
         {
             _verifiedRevision = await WriteAsync(member);

@@ -40,10 +40,16 @@ internal static class StaleData
             return [.. changes.Select(c => c.Step is MoveAsideStep ? c with { Change = EtcdChange.MovedAside, Reason = found.Text } : c)];
         }
 
-        EtcdError error = how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryNotAdoptable : EtcdError.DataDirectoryStale;
-        throw new EtcdHostException(error, target.HostName, found.Text) { Subject = target.Member };
+        throw Refusal(target.HostName, target.Member, how, found);
 
         bool MayAdopt() => how == EtcdStaleData.Adopt || found.IsListed || EtcdIds.AreUnique(target.Topology);
+    }
+
+    /// <summary>Returns <c>DataDirectoryStale</c> or <c>DataDirectoryNotAdoptable</c>.</summary>
+    public static EtcdHostException Refusal(string hostName, EtcdMember member, EtcdStaleData how, DataOwnership found)
+    {
+        EtcdError error = how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryNotAdoptable : EtcdError.DataDirectoryStale;
+        return new(error, hostName, found.Text) { Subject = member };
     }
 
     /// <summary>Does nothing unless <paramref name="changes"/> has an enabled <see cref="MoveAsideStep"/>.</summary>

@@ -56,4 +56,70 @@ public sealed class LostHostTests(OwnClusters clusters)
 
         Assert.Equal("yes", hosts[0].Ctl("ctl get kept --print-value-only"));
     }
+
+    [LabFact]
+    public void A_lost_host_that_returns_joins_again_although_it_has_a_stopped_manifest_old_data_and_the_CA_key()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/operator");
+        hosts[2].Ctl("ctl put kept yes");
+        string lost = $"{{ {hosts[0].Address}, {hosts[1].Address} }}";
+        using (Firewall.DropBetweenHosts($"ip saddr {hosts[2].Address} ip daddr {lost}"))
+        {
+            using (Firewall.Drop($"ip daddr {lost}"))
+            {
+                folder.Succeed(
+                    "T | Restore-EtcdCluster -FromMember infra2 -SingleMember -LostMember infra0, infra1 -ClusterName \"$(T)\"");
+            }
+
+            // The status prints this step for the hosts that have returned.
+            foreach (LabHost host in hosts.Take(2))
+            {
+                host.Root("cd /etc/kubernetes; mv manifests/etcd.yaml etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.2; done");
+            }
+        }
+
+        string add = $"T | Add-EtcdMember infra0={hosts[0].Address}";
+        Assert.Equal("DataDirectoryStale", folder.ErrorOf(add));
+        hosts[0].Root("test -e /etc/kubernetes/etcd.yaml.stopped && test -d /var/lib/etcd/member");
+
+        ScriptResult added = folder.Succeed($"{add} -StaleData MoveAside");
+
+        Assert.Contains(added.Warnings, warning => warning.Contains("etcd/ca.key", StringComparison.Ordinal));
+        Assert.Equal("yes", hosts[0].Ctl("ctl get kept --print-value-only"));
+        hosts[0].Root("test ! -e /etc/kubernetes/etcd.yaml.stopped && test -f /var/lib/etcd.*/member/snap/db");
+    }
+
+    [LabFact]
+    public void A_last_member_whose_CA_key_is_lost_gets_a_new_CA_as_advised_and_a_second_member()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(2);
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/operator", $"infra0={hosts[0].Address}");
+        hosts[0].Root("rm /etc/kubernetes/pki/etcd/ca.key");
+        foreach (string key in Directory.GetFiles(folder.Staging, "ca.key", SearchOption.AllDirectories))
+        {
+            File.Delete(key);
+        }
+
+        string add = $"T | Add-EtcdMember infra1={hosts[1].Address}";
+        string advice = folder.Run(add).Errors[0].ErrorDetails.RecommendedAction;
+        Assert.Contains("Update-EtcdCertificateAuthority", advice, StringComparison.Ordinal);
+
+        folder.Succeed("T | Update-EtcdCertificateAuthority -AllowQuorumLoss");
+        folder.Succeed(add);
+    }
+
+    [LabFact]
+    public void A_restore_without_a_lost_member_does_not_warn_that_its_data_was_not_compared()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/operator");
+        using IDisposable partition = Firewall.DropBetweenHosts($"ip daddr {hosts[2].Address}");
+        using IDisposable outage = Firewall.Drop($"ip daddr {hosts[2].Address}");
+        hosts[1].Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.2; done; rm -r /var/lib/etcd/member");
+
+        ScriptResult result = folder.Succeed("T | Restore-EtcdCluster -FromMember infra0 -LostMember infra2 -ClusterName \"$(T)\"");
+
+        Assert.DoesNotContain(result.Warnings, warning => warning.Contains("compare", StringComparison.Ordinal));
+    }
 }
