@@ -30,7 +30,8 @@ public sealed class DeadEndTests(OwnClusters clusters)
         using OperatorFolder folder = BuildWithBackup();
         MemberData.WhileStopped(Hosts, MemberData.DamageDatabase());
 
-        FollowAdvice(folder, status => status.Findings.Count(f => f.Id == EtcdFindingId.MemberDataLost) == Hosts.Count);
+        FollowAdvice(
+            folder, status => status.Findings.Where(f => f.Id == EtcdFindingId.MemberDataLost).Sum(f => f.Members.Count) == Hosts.Count);
     }
 
     [LabFact]

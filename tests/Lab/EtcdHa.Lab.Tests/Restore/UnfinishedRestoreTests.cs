@@ -69,7 +69,7 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
         string backups = $"-BackupPath '{first.Path}/backups'";
         first.Succeed("T | Backup-EtcdCluster ./backups");
         Hosts[0].Ctl("ctl put later yes");
-        InterruptAfterStop(first);
+        InterruptAfterStop(first, Rollback);
         using (var second = OperatorFolder.Import(root + "/second", ""))
         {
             EtcdAction abandon = Step(second, step => step.Condition.HasFlag(EtcdActionCondition.ChangeIsUnwanted), backups);
@@ -79,7 +79,10 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
             RequireFinished(second, requireIntact);
         }
 
-        InterruptAfterStop(first);
+        // The snapshot of the abandoned rollback is newer than the backup, so the operator must name the file.
+        Assert.Equal("RestoreSourceNotNewest", first.ErrorOf(Rollback));
+        string file = Directory.GetFiles(first.Path + "/backups", "*.db").Single();
+        InterruptAfterStop(first, Rollback.Replace("./backups", $"'{file}'", StringComparison.Ordinal));
         Assert.Contains("the interrupted run has saved", Plan(first), StringComparison.Ordinal);
         using var third = OperatorFolder.Import(root + "/third", "");
         EtcdAction resume = Step(third, _ => true, backups);
@@ -91,7 +94,7 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
     }
 
     // The rollback fails just before it renames the old data, and leaves all members stopped.
-    private static void InterruptAfterStop(OperatorFolder folder)
+    private static void InterruptAfterStop(OperatorFolder folder, string rollback)
     {
         const string Fail = """printf '#!/bin/sh\ncase $* in */restore/data) exit 1 ;; esac\nexec /usr/bin/chown "$@"\n' """
             + "| install /dev/stdin /usr/local/bin/chown";
@@ -99,7 +102,7 @@ public sealed class UnfinishedRestoreTests(OwnClusters clusters)
         using (Hosts[1].Inject(Fail, "rm -f /usr/local/bin/chown"))
         using (Hosts[2].Inject(Fail, "rm -f /usr/local/bin/chown"))
         {
-            Assert.Contains("swap-data", string.Join('\n', folder.Run(Rollback).Errors), StringComparison.Ordinal);
+            Assert.Contains("swap-data", string.Join('\n', folder.Run(rollback).Errors), StringComparison.Ordinal);
         }
 
         Assert.All(Hosts, host => host.Root($"test ! -e {MemberData.Manifest}"));

@@ -61,7 +61,7 @@ public sealed class HostFaultTests(OwnClusters clusters)
 
         Host.Root("systemctl disable kubelet");
         EtcdFinding disabled = StatusWith(folder, KubeletDown).Findings.Single(f => f.Id == KubeletDown);
-        Host.Root(disabled.Actions[0].Description.Split('\'')[1]);
+        Host.Root(ShellAdvice.CommandsIn(disabled.Actions[0].Description).Single());
         RequireOk(folder);
     }
 
@@ -80,7 +80,7 @@ public sealed class HostFaultTests(OwnClusters clusters)
         foreach (LabHost host in frozen)
         {
             EtcdAction advised = steps.Single(step => step.Members.SequenceEqual([host.Name]));
-            host.Root(advised.Description.Split('\'')[1]);
+            host.Root(ShellAdvice.CommandsIn(advised.Description).Single());
         }
 
         RequireOk(folder);
