@@ -195,8 +195,11 @@ internal static partial class Redaction
         }
 
         bool isFileName = before is [.., '/'] && !EndsWithAnnotationPrefix(before[..^1]);
+
+        // Kubernetes names Go types in errors, as in "failed to list *v1.Secret: ...".
+        bool isTypeName = before is [.., ' ', '*'] && name.EndsWith(".Secret") && line[start - 1] == ' ';
         bool isSecret = IsSecretName(name);
-        if (isFileName || !(isSecret || IsContentName(name)))
+        if (isFileName || isTypeName || !(isSecret || IsContentName(name)))
         {
             return default;
         }

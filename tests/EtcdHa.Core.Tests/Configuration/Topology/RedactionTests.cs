@@ -20,6 +20,7 @@ public sealed class RedactionTests
     [InlineData("EnvVar{Name:A,Value:S3 S3,ValueFrom:nil,}", "EnvVar{Name:A,Value:(redacted),ValueFrom:nil,}")]
     [InlineData("Get http://u:S3/@S3@proxy/x?token=S3&a=b failed", "Get http://(redacted)@proxy/x?token=(redacted)&a=b failed")]
     [InlineData("-----BEGIN EC PRIVATE KEY-----\\nS3", "-----BEGIN EC PRIVATE KEY-----(redacted)")]
+    [InlineData("failed to list *v1.Secret: bad token=S3", "failed to list *v1.Secret: bad token=(redacted)")]
     public void A_secret_is_replaced_and_the_rest_of_the_line_is_kept(string line, string expected)
         => Assert.Equal(expected, Redaction.Line(line));
 
@@ -31,6 +32,7 @@ public sealed class RedactionTests
     [InlineData("open /etc/secrets/token: permission denied")]
     [InlineData("--initial-cluster-token=prod --initial-cluster=a=https://[fd00::6]:2380 --token-file=/a")]
     [InlineData("GET https://registry.example/v2/etcd@sha256:abc for CN=etcd")]
+    [InlineData("failed to list *v1.Secret: Internal error occurred: identity transformer tried to read encrypted data")]
     public void A_line_without_a_secret_is_unchanged(string line) => Assert.Same(line, Redaction.Line(line));
 
     [Theory]
