@@ -15,6 +15,7 @@ internal static partial class EtcdLog
     private const string BehindLeader = "tocommit(";
     private const string LogDamage = "crc mismatch";
     private const string BehindSnapshot = "snapshot file doesn't exist";
+    private const string Ready = "ready to serve client requests";
     private const string Removed = "has been permanently removed";
 
     // Reads the two newest log files, because a container that has just restarted has logged little. A file that has not changed for 10
@@ -97,13 +98,18 @@ internal static partial class EtcdLog
     /// Returns at most two messages that explain why etcd exited or is failing, joined by <c>"; "</c>; empty if there is none.
     /// </summary>
     /// <param name="lines">Oldest first.</param>
-    /// <param name="isRunning">If etcd is running, only errors are returned.</param>
+    /// <param name="isRunning">If etcd is running, only the errors since it has last become ready are returned.</param>
     public static string LastErrors(IEnumerable<string> lines, bool isRunning) => LastErrors(Parse(lines), isRunning);
 
     /// <inheritdoc cref="LastErrors(IEnumerable{string}, bool)"/>
     public static string LastErrors(IEnumerable<LogLine> lines, bool isRunning)
     {
         LogLine[] messages = [.. lines.Where(l => l.Text.Length > 0)];
+        if (isRunning)
+        {
+            messages = messages[(Array.FindLastIndex(messages, l => l.Text.StartsWith(Ready, StringComparison.Ordinal)) + 1)..];
+        }
+
         EtcdLogLevel? worst = messages.Max(l => l.Level);
         if (worst >= EtcdLogLevel.Error)
         {

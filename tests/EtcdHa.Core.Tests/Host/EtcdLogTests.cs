@@ -26,6 +26,16 @@ public sealed class EtcdLogTests
     }
 
     [Fact]
+    public void An_error_from_before_a_running_etcd_became_ready_is_not_reported()
+    {
+        const string Ready = """{"level":"info","msg":"ready to serve client requests"}""";
+
+        Assert.Equal("", EtcdLog.LastErrors([Capnslog, Ready], isRunning: true));
+        Assert.Equal(FatalMessage, EtcdLog.LastErrors([Ready, Capnslog], isRunning: true));
+        Assert.Equal(FatalMessage, EtcdLog.LastErrors([Capnslog, Ready], isRunning: false));
+    }
+
+    [Fact]
     public void A_crash_message_that_was_logged_as_partial_lines_is_joined()
     {
         const string Prefix = "2026-11-26T15:14:43.123456789Z stderr ";
