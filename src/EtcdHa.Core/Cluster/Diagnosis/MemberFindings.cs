@@ -2,7 +2,9 @@ using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -26,7 +28,8 @@ internal static class MemberFindings
         return facts.Topology.Members.Except(facts.ListVerdict.InDoubtWith(HostContent.OwnData))
             .Select(member => OfMember(facts, member)).OfType<Finding>().Concat(NotInTopology(facts))
             .Where(f => facts.Migration is null || f.Id is not (MemberNotInTopology or MemberNotInCluster or MemberStopped))
-            .OrderBy(f => f.Id switch { MemberStopped or MemberDown or MemberDataUnavailable => 0, MemberUnreachable => 1, _ => 2 });
+            .OrderBy(f => f.Hold is null)
+            .ThenBy(f => f.Id switch { MemberStopped or MemberDown or MemberDataUnavailable => 0, MemberUnreachable => 1, _ => 2 });
     }
 
     /// <summary>Checks whether etcd has exited with an edited manifest, and whether the topology's manifest can replace it.</summary>
@@ -72,12 +75,24 @@ internal static class MemberFindings
                 facts.View.Find(member) is null ? [commands.Refresh()] : Replace(facts, member, Proposals.NewHost));
         }
 
+        if (host is not null && CopiedFrom(facts, host) is { } original)
+        {
+            return new(
+                MemberDataLost, Critical, member.Name,
+                $"its data is a copy of the data of {original}, with the member ID {host.MemberId}. "
+                    + "Two etcd processes with one ID can lose writes",
+                SetCopyAside(facts, host, original))
+            {
+                Hold = new($"the copy on {member} must be moved aside first", EtcdActionKind.Start),
+            };
+        }
+
         if (facts.HoldsLostData(member))
         {
             return Report(
                 MemberDataNewer, $"{status.Reason}; it has data that the running members have lost",
                 [
-                    Proposals.Manual($"Do not start {member} before the restore. Its data would be mixed with that of the others.", member),
+                    Proposals.Manual($"Do not start {member} before the restore. That would mix the data of both sides.", member),
                     .. DiscardNewerData(facts, member),
                 ]);
         }
@@ -159,6 +174,35 @@ internal static class MemberFindings
 
         bool isQuoted = examined.LastErrors.Length == 0 || facts.HostOf(member)?.Log.Length > 0;
         return (isQuoted ? "" : $". etcd's last error: {examined.LastErrors}") + $". Ruled out: {string.Join(", ", examined.RuledOut)}";
+    }
+
+    // A host that has only got another member's address also has that member's name.
+    private static EtcdMember? CopiedFrom(ClusterFacts facts, HostFacts host)
+    {
+        bool HasSameData(HostFacts other) => other.Member != host.Member && other.Etcd.DataIds == host.Etcd.DataIds;
+        bool isListed = facts.EntryAt(host.Member) is { } entry && entry.Id != host.MemberId;
+        return isListed && host.Etcd.Settings?["name"] == host.Member.Name
+            ? facts.Members.FirstOrDefault(other => HasSameData(other) && facts.EntryAt(other.Member)?.Id == host.MemberId)?.Member
+            : null;
+    }
+
+    // No command does this, because each refuses to touch the data of a current member.
+    private static Proposal SetCopyAside(ClusterFacts facts, HostFacts host, EtcdMember original)
+    {
+        string data = UnixPath.Join(facts.Topology.DataDirectory, "member");
+        string log = MemberSteps.WalDirectory(facts.Topology, host.Member);
+        IEnumerable<string> renames = new[] { data, log }.Where(path => !path.StartsWith(data + "/", StringComparison.Ordinal))
+            .Select(PosixShell.Word).Select(path => $"mv -T {path} {path}.$(date -u +%Y%m%dT%H%M%SZ)");
+        string outage = facts.Runs(original) ? "" : $" The cluster may then have no quorum until {original} runs again.";
+        return Proposals.Manual(
+            ShellSteps.Step(
+                $"Stop etcd on {host.Member}, and rename the copy.{outage} On {host.Member}, run:",
+                [.. facts.Commands.StopCommands(host.Unit?.Name), .. renames]),
+            host.Member) with
+        {
+            Kind = EtcdActionKind.Stop,
+            Sequel = "Then run Get-EtcdCluster again.",
+        };
     }
 
     private static IEnumerable<Proposal> DiscardNewerData(ClusterFacts facts, EtcdMember member)

@@ -78,7 +78,7 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
     {
         ClusterSide[] sides = await SidesAsync(rows, seen, cancellationToken);
         string? clusterId = sides.FirstOrDefault()?.ClusterId;
-        IReadOnlyList<EtcdClusterMember>? list = sides.FirstOrDefault()?.List;
+        EtcdClusterMember[]? list = sides.FirstOrDefault()?.List?.Select(AsItsOwner).ToArray();
         EtcdEndpointHealth[] own = [.. rows.Select(row => sides.Skip(1).Any(side => side.Rows.Contains(row)) ? OfOtherSide(row) : row)];
         EtcdQuorumMember[] members = list is null
             ? [.. topology.Members.Select(m => WithoutList(m, own.First(r => r.Member == m), seen, clusterId))]
@@ -109,6 +109,17 @@ internal sealed class ClusterObserver(EtcdTopology topology, IEtcdClusterClient 
             Leader = leaders is [({ } id, { } term)] ? (id, term) : null,
             IsCorrupt = serving.Any(r => r.Alarms.Contains("CORRUPT")),
         };
+    }
+
+    // An etcd that runs on a copy of another member's data publishes its own name and client URL under that member's ID.
+    private EtcdClusterMember AsItsOwner(EtcdClusterMember entry)
+    {
+        EtcdMember? owner = topology.Members.FirstOrDefault(m => entry.PeerUrls.Contains(m.PeerUrl(topology)));
+        EtcdMember? publisher =
+            topology.Members.FirstOrDefault(m => m.Name == entry.Name && entry.ClientUrls.Contains(m.ClientUrl(topology)));
+        return owner is null || publisher is null || owner == publisher
+            ? entry
+            : entry with { Name = owner.Name, ClientUrls = [owner.ClientUrl(topology)] };
     }
 
     // Returns the topology's cluster first, and then the largest.

@@ -134,11 +134,18 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         ];
     }
 
-    protected EtcdClusterMember[] Named(IReadOnlyList<EtcdClusterMember> entries)
+    /// <summary>Returns the entries that have a name. If two have the same, the hosts at their peer URLs supply the names.</summary>
+    protected async Task<EtcdClusterMember[]> NamedAsync(IReadOnlyList<EtcdClusterMember> entries, CancellationToken cancellationToken)
     {
         Warnings.AddRange([.. entries.Where(e => e.Name.Length == 0)
             .Select(e => $"Member {e.Id} at {e.PeerUrls[0]} was added but never started, so the topology does not list it.")]);
-        return [.. entries.Where(e => e.Name.Length > 0)];
+        EtcdClusterMember[] named = [.. entries.Where(e => e.Name.Length > 0)];
+        EtcdClusterMember[] ambiguous = [.. named.Where(entry => named.Count(other => other.Name == entry.Name) > 1)];
+        await Survey.InspectAsync(ambiguous.Select(entry => GuessHost(entry with { Name = UrlOf(entry).Host })), cancellationToken);
+        return [.. named.Select(entry => ambiguous.Contains(entry) ? entry with { Name = NameOnHost(entry) ?? entry.Name } : entry)];
+
+        string? NameOnHost(EtcdClusterMember entry)
+            => Survey.Hosts.FirstOrDefault(host => IsAt(host.Via, entry) && host.PeerUrl == entry.PeerUrls[0])?.Name;
     }
 
     // etcd's key matters only for a cluster without a record, such as one that was restored by hand.

@@ -320,8 +320,9 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         }
 
         // A member that has never started has no name in etcd's member list, but the topology may have one for its address.
-        EtcdClusterMember[] named = Named(
-            [.. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = Given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" })]);
+        EtcdClusterMember[] named = await NamedAsync(
+            [.. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = Given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" })],
+            cancellationToken);
         return ([.. named.OrderBy(e => configured.TakeWhile(c => c.Name != e.Name).Count())], true);
     }
 

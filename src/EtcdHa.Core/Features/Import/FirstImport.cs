@@ -33,7 +33,7 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         var search = new MemberSearch(Context, Survey, start, GuessHost);
         FoundList list = await search.FindAsync(NamedMembers(start), Warnings.Add, cancellationToken);
         bool isAnswering = search.IsAnswering;
-        EtcdClusterMember[] entries = Named(list.Entries);
+        EtcdClusterMember[] entries = await NamedAsync(list.Entries, cancellationToken);
         FoundMember[] members = await FindHostsAsync(entries, entry => HostByName(entry, start, list), cancellationToken);
         if (!AcceptsAbsent(members, start, list))
         {
