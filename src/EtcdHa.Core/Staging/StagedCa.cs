@@ -74,12 +74,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         CommandLine download = _files.Exists(folder.TopologyPath)
             ? CommandText.RefreshPipeline(folder.TopologyPath, folder.Path)
             : CommandText.Refresh(topology, folder.Path);
-        Message hint = keyPath is null ? " If a host has the key, download it with:" + download.Append("-IncludeCaKey") : "";
-        if (keyPath is null && topology.ClusterId is not null)
-        {
-            hint += "If the key is lost, create a new CA with Update-EtcdCertificateAuthority.";
-        }
-
+        string ifLost = topology.ClusterId is null ? "" : " If no copy of the key is left, run Update-EtcdCertificateAuthority.";
+        Message hint = keyPath is null ? $"{ifLost} If a host has the key, download it with:" + download.Append("-IncludeCaKey") : "";
         return new(EtcdError.CaKeyMissing, keyPath ?? _keyPath, owner, string.Join(", ", names), hint);
     }
 

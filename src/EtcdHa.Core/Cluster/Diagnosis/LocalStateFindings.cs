@@ -29,7 +29,7 @@ internal static class LocalStateFindings
                     : null,
             };
         }
-        else if (facts is { HasLeftOldMembers: true, Migration: null } && !facts.Members.Any()
+        else if (facts is { HasLeftOldMembers: true, Migration: null } && !facts.OwnHosts.Any(facts.HasOwnData)
             && facts.Topology.Members.All(member => member.UnknownSettings is null))
         {
             // A refresh cannot help, because no host in the topology knows the current members.

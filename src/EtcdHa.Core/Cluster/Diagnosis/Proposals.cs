@@ -277,8 +277,10 @@ internal sealed class Proposals(ClusterFacts facts)
         : [MoveManifestAside, "timeout 120 " + ShellSteps.Shell("while pgrep -x etcd >/dev/null; do sleep 1; done")];
 
     public Proposal StopEmptyVoter(HostFacts host) => StopByHand(
-        $"Before any other member starts, stop etcd on {host.Member}. Without its data, it would help a member that lacks the latest "
-            + "writes to become the leader.",
+        Topology.Members.Count == 1
+            ? "Stop etcd, so that it cannot start with incomplete data."
+            : $"Before any other member starts, stop etcd on {host.Member}. Without its data, it would help a member that lacks the "
+                + "latest writes to become the leader.",
         host);
 
     public Proposal Backup(string description) => new Proposal(description, "Backup-EtcdCluster").As(EtcdActionKind.Backup)

@@ -142,7 +142,7 @@ internal sealed partial record ClusterFacts
             Stored = View.Endpoint is { } serving ? HostOf(serving)?.StoredMembers : null,
             Absent = [.. Absent],
             Known = Topology.Members.Count(member => EntryAt(member) is not null),
-            HasBreak = RecordedHistory.BreakOf(RunningClusterId, UidKeys) is not null,
+            HasBreak = History.BreakOf(RunningClusterId, UidKeys) is not null,
             Sides = Sides.Count,
             WasGuessed = Topology.IsMemberListGuessed,
             HearsOtherLeader = HearsOtherLeader,

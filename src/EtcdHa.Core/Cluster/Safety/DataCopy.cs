@@ -60,6 +60,9 @@ internal sealed record VerifiedDatabase(string? Damage)
     /// <summary>The highest revision on any page; null if the pages were not scanned.</summary>
     public long? Revision { get; init; }
 
+    /// <summary>Whether the file is a valid bbolt database that etcd has never written to.</summary>
+    public bool IsBlank { get; init; }
+
     /// <summary>Empty if unknown.</summary>
     public IReadOnlyList<EtcdSnapshotMember> Members { get; init; } = [];
 }

@@ -36,6 +36,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         {
             Revision = database.Revision,
             Members = database.Members,
+            IsBlank = read.Findings is [.., { Fault: EtcdSnapshotFault.NotEtcd }] && database.Revision <= KnownRevision.Empty,
         };
     }
 
@@ -56,6 +57,17 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
             {
                 verified[path] = result;
             }
+        }
+
+        // A member that has lost its data leaves such a file each time that it fails to join.
+        if (host.ClusterId is null && verified.GetValueOrDefault(own) is { IsBlank: true })
+        {
+            verified.Remove(own);
+            host = host with
+            {
+                Data = host.Data with { DatabaseSize = null },
+                OtherDatabases = [.. host.OtherDatabases.Where(other => other.Path != own)],
+            };
         }
 
         return verified.Count == 0 ? host : host with { Verified = verified };

@@ -408,9 +408,12 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return;
         }
 
-        // The log no longer shows the damage just after the kubelet has restarted the container.
+        // The log no longer shows the damage just after the kubelet has restarted the container. This restore's record has replaced
+        // that of an earlier restore, which shows that its data has never run.
         Dictionary<string, HostFacts> judged = now.Hosts.Values
-            .Select(host => state.Hosts.GetValueOrDefault(host.Member.Name) is { IsDamaged: true } ? host with { LogsDamage = true } : host)
+            .Select(host => state.Hosts.GetValueOrDefault(host.Member.Name) is { } before
+                ? host with { LogsDamage = host.IsDamaged || before.IsDamaged, Restore = before.Restore ?? host.Restore }
+                : host)
             .ToDictionary(host => host.Member.Name);
         await Checks.RequireQuorumLostAsync(now with { Hosts = judged }, cancellationToken);
         EtcdMember[] running = [.. state.ToStop.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).Etcd

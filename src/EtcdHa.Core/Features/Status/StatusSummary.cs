@@ -42,6 +42,7 @@ internal static class StatusSummary
             ({ ServingState: EtcdServingState.Serving }, _) => "healthy",
             ({ HasStarted: false }, _) => "never started",
             (_, { Stopped: not null, MayRun: false }) => "stopped",
+            (_, { IsRunning: false, DataIds: null }) when host!.Position?.Revision > KnownRevision.Empty => "down, no valid WAL",
             (_, { IsRunning: false, DataIds: null }) when member!.UnknownSettings is null => "down, no data found",
             (_, { IsRunning: false }) => "down",
             (_, not null) when facts!.RoleOf(host!) == HostRole.Leftover => "running with another cluster ID",

@@ -39,7 +39,7 @@ internal sealed record OtherDatabase(string Path)
 
     /// <summary>
     /// Lists the databases in and next to the data directory, and in kubeadm's temporary folder, with the last written first. The
-    /// member's own database counts if its write-ahead log is gone, because etcd cannot start from it.
+    /// member's own database counts if its write-ahead log is gone or invalid, because etcd cannot start from it.
     /// </summary>
     public static HostQuery<IReadOnlyList<OtherDatabase>> Query(EtcdTopology topology, EtcdMember member)
     {
@@ -47,7 +47,6 @@ internal sealed record OtherDatabase(string Path)
         string script = $"""
             data={PosixShell.Quote(topology.DataDirectory)} parent={PosixShell.Quote(UnixPath.Parent(topology.DataDirectory).TrimEnd('/'))}
             own=$data/member/snap/db
-            [ -d {PosixShell.Quote(MemberSteps.WalDirectory(topology, member))} ] || own=
             for place in "$data"* "$parent"/*etcd* "$parent"/member* {KubeadmFolder}kubeadm-backup-etcd* {BeforeMountPrefix}*; do
                 for file in "$place"/snap/db "$place"/*/snap/db "$place"/*/member/snap/db; do
                     case $file in {PosixShell.Quote(RestoreRecord.Folder(topology))}/*) continue ;; esac
@@ -56,11 +55,20 @@ internal sealed record OtherDatabase(string Path)
                 done
             done
             """;
-        return new(script.ReplaceLineEndings("\n"), answer =>
-        [
-            .. answer.Rows("other-database", 3).DistinctBy(row => row[1])
-                .OrderByDescending(row => row[0], StringComparer.Ordinal).Take(MaxListed).Select(row => new OtherDatabase(row[2])),
-        ]);
+        HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
+        return new(script.ReplaceLineEndings("\n"), Read) { Needs = [data] };
+
+        IReadOnlyList<OtherDatabase> Read(HostAnswer answer)
+        {
+            IEnumerable<string> paths = answer.Rows("other-database", 3).DistinctBy(row => row[1])
+                .OrderByDescending(row => row[0], StringComparer.Ordinal).Select(row => row[2]);
+            if (answer.Of(data) is { Metadata: null, DatabaseSize: not null, ReadFailure: null })
+            {
+                paths = paths.Prepend(HostDatabase.PathOf(topology));
+            }
+
+            return [.. paths.Take(MaxListed).Select(path => new OtherDatabase(path))];
+        }
     }
 
     /// <param name="uid">The UID to search for, which reads the whole file; null to skip that.</param>

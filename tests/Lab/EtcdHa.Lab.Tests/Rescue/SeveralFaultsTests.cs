@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Rescue;
@@ -33,6 +34,121 @@ public sealed class SeveralFaultsTests(OwnClusters clusters)
 
         Assert.Equal(EtcdClusterState.Ok, Status(folder).State);
         Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
+    }
+
+    [LabFact]
+    public void The_newest_database_is_restored_although_its_write_ahead_log_is_invalid()
+    {
+        string root = clusters.Reset();
+        OperatorFolder.Build(root).Dispose();
+        Hosts[0].Ctl("ctl put earlier yes; sleep 1");
+        Hosts[0].Root(StopKubeletAndEtcd);
+        Hosts[1].Ctl("for try in $(seq 30); do ctl put kept yes && break; done; sleep 1");
+        MemberData.WhileStopped(Hosts.Skip(1), "dd if=/dev/zero of=$(ls /var/lib/etcd/member/wal/*.wal) bs=4096 count=1 conv=notrunc");
+        Hosts[0].Root("systemctl start kubelet");
+        using var folder = OperatorFolder.Import(root + "-operator", "");
+
+        FollowAdvice(folder);
+
+        Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
+    }
+
+    [LabFact]
+    public void Members_that_have_all_lost_their_write_ahead_logs_accept_writes_again_with_their_data()
+    {
+        string root = clusters.Reset();
+        OperatorFolder.BuildByGuide(root).Dispose();
+        Hosts[0].Ctl("for key in $(seq 60) kept; do ctl put $key yes; done; sleep 1");
+        MemberData.WhileStopped(Hosts, "rm -r /var/lib/etcd/member/wal");
+        Hosts[0].Ctl("for try in $(seq 200); do ctl get kept && exit; sleep 0.3; done; exit 1");
+        using var folder = OperatorFolder.Import(root + "-operator", "");
+
+        Assert.Equal(EtcdClusterState.AtRisk, Status(folder).State);
+        FollowAdvice(folder);
+
+        Hosts[0].Ctl("ctl put written yes");
+        Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
+    }
+
+    [LabFact]
+    public void The_blank_database_of_a_wiped_member_that_cannot_join_is_not_reported_as_damaged()
+    {
+        using var folder = OperatorFolder.BuildByGuide(clusters.Reset());
+        MemberData.LoseData(Hosts[2]);
+        Hosts[2].Root("for try in $(seq 300); do [ -s /var/lib/etcd/member/snap/db ] && exit; sleep 0.2; done; exit 1");
+        Hosts[1].Root(StopKubeletAndEtcd);
+
+        EtcdClusterStatus status = Status(folder);
+
+        Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.MemberDataLost);
+        Assert.DoesNotContain(status.Findings, finding => finding.Id == EtcdFindingId.DataDamaged);
+        Assert.DoesNotContain(status.Copies, copy => copy.Member == "infra2");
+    }
+
+    [LabFact]
+    public void The_first_status_after_force_new_cluster_on_a_stale_member_keeps_the_members_with_the_newer_data()
+    {
+        using var folder = OperatorFolder.Build(clusters.Reset());
+        Hosts[0].Root(StopKubeletAndEtcd);
+        Hosts[1].Ctl("for try in $(seq 30); do ctl put kept yes && break; done; sleep 1");
+        Parallel.ForEach(Hosts.Skip(1), host => host.Root(StopKubeletAndEtcd));
+        Hosts[0].Root($"sed -i '/^    - etcd$/a\\    - --force-new-cluster' {MemberData.Manifest}; systemctl start kubelet");
+        Hosts[0].Ctl("for try in $(seq 200); do ctl get kept && exit; sleep 0.3; done; exit 1");
+
+        string[] first = [.. Status(folder).NextSteps.Select(step => step.Command)];
+
+        Assert.DoesNotContain("-Refresh", first[0], StringComparison.Ordinal);
+        Assert.Equal(first, Status(folder).NextSteps.Select(step => step.Command));
+    }
+
+    [LabTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_that_was_given_a_copy_of_the_data_of_another_member_is_imported_and_repaired(bool isOriginalRunning)
+    {
+        string root = clusters.Reset();
+        OperatorFolder.Build(root).Dispose();
+        Hosts[0].Ctl("ctl put kept yes; sleep 1");
+        Parallel.ForEach(Hosts.Skip(1), host => host.Root(StopKubeletAndEtcd));
+        Hosts[2].Write("/var/tmp/copy", Hosts[1].Root("tar -C /var/lib/etcd -cz member | base64"));
+        Hosts[2].Root("rm -r /var/lib/etcd/member; base64 -d /var/tmp/copy | tar -C /var/lib/etcd -xz; rm /var/tmp/copy");
+        foreach (LabHost host in Hosts.Skip(isOriginalRunning ? 1 : 2))
+        {
+            host.Root("systemctl start kubelet");
+            host.Ctl("for try in $(seq 20); do ctl get kept && break; sleep 1; done");
+        }
+
+        using var folder = OperatorFolder.Import(root + "-operator", "");
+        folder.Succeed("T | Import-EtcdCluster -Refresh");
+
+        FollowAdvice(folder);
+
+        Assert.All(Hosts, host => Assert.Equal("yes", host.Kept()));
+    }
+
+    [LabFact]
+    public void A_colleague_without_the_snapshot_finishes_a_killed_restore_from_the_restored_data()
+    {
+        using var owner = OperatorFolder.Build(clusters.Reset(), $"infra0={Hosts[0].Address}");
+        Hosts[0].Ctl("ctl put kept yes");
+        owner.Succeed("T | Backup-EtcdCluster ./backups");
+        MemberData.WhileStopped([Hosts[0]], "dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc");
+        Hosts[0].Root("for try in $(seq 300); do grep -rqs 'invalid database' /var/log/pods && exit; sleep 0.2; done; exit 1");
+        using (Process killed = owner.Start("""
+            T | Restore-EtcdCluster -BackupPath ./backups -ClusterName "$(T)" 6>&1 |
+                ForEach-Object { if ("$_" -match 'swap-data') { Stop-Process -Id $PID -Force } }
+            """))
+        {
+            killed.WaitForExit();
+        }
+
+        using var folder = OperatorFolder.Import(owner.Path + "-colleague");
+        folder.Succeed("T | Unlock-EtcdHost");
+        EtcdClusterStatus status = Status(folder);
+        Perform(folder, status.NextSteps.First(step => step.Command.Contains("-FromMember", StringComparison.Ordinal)));
+
+        Assert.DoesNotContain(status.Findings, finding => finding.Id == EtcdFindingId.DataDamaged);
+        Assert.Equal("yes", Hosts[0].Kept());
     }
 
     [LabFact]
@@ -105,6 +221,25 @@ public sealed class SeveralFaultsTests(OwnClusters clusters)
 
     private static EtcdClusterStatus Status(OperatorFolder folder)
         => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+
+    // The operator has read the logs, and no problem goes away by itself.
+    private static void FollowAdvice(OperatorFolder folder)
+    {
+        Directory.CreateDirectory(folder.Path + "/backups");
+        for (int count = 0; count < 6; count++)
+        {
+            EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster -BackupPath ./backups").As<EtcdClusterStatus>().Single();
+            TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', status.Problems));
+            if (status.Findings.Where(f => f.IsProblem).All(f => f.Id == EtcdFindingId.BackupMissing))
+            {
+                return;
+            }
+
+            Perform(folder, status.NextSteps.First(step => step.Kind != EtcdActionKind.Inspect));
+        }
+
+        Assert.Fail("The advice has not led to a healthy cluster.");
+    }
 
     private static void Perform(OperatorFolder folder, EtcdAction step)
     {
