@@ -45,6 +45,8 @@ internal static class Casebook
         ["member: wiped service"] = () => Service(External(Blank, Up, Up)),
         ["member: damaged database"] = () => Logging(Stacked(Exited, Up, Up), Panic),
         ["member: damaged log"] = () => Logging(External(Exited, Up, Up), BadLog),
+        ["member: a copy of another member's data"] = () => WithLastHost(
+            External(Up, Up, Exited), host => host with { Etcd = host.Etcd with { DataIds = Healthy.Hosts[1].Etcd.DataIds } }),
         ["member: learner"] = () => External(Up, Up, Up with { Role = Role.Learner }),
         ["member: removed with etcdctl"] = () => External(Up, Up, Up with { Role = Role.Removed }),
         ["member: added with etcdctl"] = WithStranger,
@@ -112,6 +114,8 @@ internal static class Casebook
             host => host with { Etcd = host.Etcd with { DataIds = new(1, host.Etcd.DataIds!.Value.ClusterId) } }),
         ["data: one member differs"] = () => Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Inconsistent),
         ["data: no majority"] = () => Compared(EtcdDataState.NoMajority, EtcdDataState.NoMajority, EtcdDataState.NoMajority),
+        ["data: no member commits anything"] = () => WithHealth(
+            Healthy, row => row with { Healthy = false, Error = "Unable to fetch the alarm list: etcdserver: request timed out" }),
         ["data: the database is full"] = () => WithHealth(Healthy, row => row with { Alarms = ["NOSPACE"] }),
         ["data: the database is nearly full"] = () => WithHealth(Healthy, row => row with { DbSize = 900 << 20, DbSizeQuota = 1 << 30 }),
 
