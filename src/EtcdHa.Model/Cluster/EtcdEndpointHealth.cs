@@ -130,6 +130,9 @@ public sealed record EtcdEndpointHealth : ICompactJson, IEtcdTestResult
     /// <summary>Whether the time ran out although the member, or the host of the tunnel, was connected.</summary>
     internal bool IsSlow { get; init; }
 
+    /// <summary>Whether etcd itself has given up the request for the alarms, which goes through Raft like a write.</summary>
+    internal bool HasCommitTimedOut { get; init; }
+
     /// <summary>Whether no direct connection was established, and sshd does not allow a tunnel.</summary>
     internal bool IsRouteBlocked { get; init; }
 

@@ -189,10 +189,9 @@ internal static class MemberFindings
     // No command does this, because each refuses to touch the data of a current member.
     private static Proposal SetCopyAside(ClusterFacts facts, HostFacts host, EtcdMember original)
     {
-        string data = UnixPath.Join(facts.Topology.DataDirectory, "member");
-        string log = MemberSteps.WalDirectory(facts.Topology, host.Member);
-        IEnumerable<string> renames = new[] { data, log }.Where(path => !path.StartsWith(data + "/", StringComparison.Ordinal))
-            .Select(PosixShell.Word).Select(path => $"mv -T {path} {path}.$(date -u +%Y%m%dT%H%M%SZ)");
+        string?[] folders = [host.Member.ExtraValue(facts.Topology, "wal-dir"), UnixPath.Join(facts.Topology.DataDirectory, "member")];
+        IEnumerable<string> renames =
+            folders.OfType<string>().Select(PosixShell.Word).Select(path => $"mv -T {path} {path}.$(date -u +%Y%m%dT%H%M%SZ)");
         string outage = facts.Runs(original) ? "" : $" The cluster may then have no quorum until {original} runs again.";
         return Proposals.Manual(
             ShellSteps.Step(

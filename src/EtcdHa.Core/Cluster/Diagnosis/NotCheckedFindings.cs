@@ -46,9 +46,9 @@ internal static class NotCheckedFindings
         return [Proposals.Manual($"{task}. Get-EtcdCluster -SkipHostCheck checks only etcd.", member)];
     }
 
-    // The request for the alarms goes through Raft, like a write. Only etcd's own timeout counts, because ours may mean a slow host.
-    private static bool CommitsNothing(ClusterFacts facts) => facts.Health.Where(row => row.HasQuorum == true)
-        .All(row => row.Error.EndsWith("etcdserver: request timed out", StringComparison.Ordinal));
+    // Only etcd's own timeout counts, because ours may mean a slow network.
+    private static bool CommitsNothing(ClusterFacts facts)
+        => facts.Health.Where(row => row.HasQuorum == true).All(row => row.HasCommitTimedOut);
 
     // A member whose Raft log is behind its database applies no entry. A restore from that database starts a new log.
     private static Finding OfFailedCommit(ClusterFacts facts, EtcdQuorumMember entry, string reason)

@@ -15,6 +15,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     public static readonly TimeSpan DefaultCommandTimeout = TimeSpan.FromSeconds(5);
 
     private const string NoLeader = "etcdserver: no leader";
+    private const string RequestTimedOut = "etcdserver: request timed out";
     private const string NotForLearners = "etcdserver: rpc not supported for learner";
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
@@ -347,7 +348,13 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
             cancellation.ThrowIfCancellationRequested();
             string reason = error is RpcException refusal ? Text(refusal) : ConnectionFault.NoAnswer(timeout);
             bool isSlow = error is OperationCanceledException;
-            return row with { Error = $"Unable to fetch the alarm list: {reason}", HasTimedOut = isSlow, IsSlow = isSlow };
+            return row with
+            {
+                Error = $"Unable to fetch the alarm list: {reason}",
+                HasTimedOut = isSlow,
+                IsSlow = isSlow,
+                HasCommitTimedOut = error is RpcException { Status.Detail: RequestTimedOut },
+            };
         }
     }
 

@@ -114,8 +114,12 @@ internal static class Casebook
             host => host with { Etcd = host.Etcd with { DataIds = new(1, host.Etcd.DataIds!.Value.ClusterId) } }),
         ["data: one member differs"] = () => Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Inconsistent),
         ["data: no majority"] = () => Compared(EtcdDataState.NoMajority, EtcdDataState.NoMajority, EtcdDataState.NoMajority),
-        ["data: no member commits anything"] = () => WithHealth(
-            Healthy, row => row with { Healthy = false, Error = "Unable to fetch the alarm list: etcdserver: request timed out" }),
+        ["data: no member commits anything"] = () => WithHealth(Healthy, row => row with
+        {
+            Healthy = false,
+            Error = "Unable to fetch the alarm list: etcdserver: request timed out",
+            HasCommitTimedOut = true,
+        }),
         ["data: the database is full"] = () => WithHealth(Healthy, row => row with { Alarms = ["NOSPACE"] }),
         ["data: the database is nearly full"] = () => WithHealth(Healthy, row => row with { DbSize = 900 << 20, DbSizeQuota = 1 << 30 }),
 
