@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Logs;
 
@@ -66,13 +67,20 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         bool hasPod = HostKind.Of(topology).HasStaticPod;
         HostQuery<EtcdUnit?> unit = hasPod ? new("", _ => null) : EtcdUnit.Query(etcd);
+        HostQuery<RestoreRecord?> restore = RestoreRecord.Query(topology, member);
         return new($"{KernelScript}\n{(hasPod ? KubeletScript : ServiceScript)}".ReplaceLineEndings("\n"), Read)
         {
-            Needs = [etcd, unit, EtcdLog.Query(topology, member)],
+            Needs = [etcd, unit, restore, EtcdLog.Query(topology, member)],
         };
 
         HostSymptoms Read(HostAnswer answer)
         {
+            // Until restored data has run, the log is that of the data before it.
+            if (answer.Of(restore) is { HasStarted: false } record && record.HasReplacedDataOf(answer.Of(etcd)) && !answer.Of(etcd).MayRun)
+            {
+                return new(answer.Of(etcd), answer.Of(unit), Log: [], RecentLog: [], answer.Values("kubelet-log"));
+            }
+
             string[] lines = [.. EtcdLog.Lines(answer)];
 
             // An exit from before the manifest was written says nothing about that manifest. Its time is rounded down to a second.

@@ -49,9 +49,7 @@ internal static class CauseFindings
     // The steps depend on the other members and on the backups, so they stay with the findings about the member and the quorum.
     private static IEnumerable<Finding> OfDamage(ClusterFacts facts, HostFacts host)
     {
-        // Until restored data has run, the log is that of the data before it.
-        bool isLogOutdated = host.IsRestoredBy(host.Restore) && !host.Restore!.HasStarted;
-        string errors = isLogOutdated ? "" : facts.Causes.Of(host.Member)?.LastErrors ?? "";
+        string errors = facts.Causes.Of(host.Member)?.LastErrors ?? "";
         string? damage = host.VerifiedOwn(facts.Topology)?.Damage;
         if ((damage is null && !EtcdLog.ReportsDamage(errors)) || IsExplained(facts, host.Member) || host.Etcd.ReadFailure is not null)
         {

@@ -183,7 +183,7 @@ internal sealed partial record HostFacts(
 
     /// <summary>Checks whether a restore has put the host's data in place.</summary>
     /// <param name="restore">The restore's record on any host; null if there is none.</param>
-    public bool IsRestoredBy(RestoreRecord? restore) => ClusterId is not null && ClusterId == restore?.ClusterId;
+    public bool IsRestoredBy(RestoreRecord? restore) => restore is not null && restore.HasReplacedDataOf(Etcd);
 
     /// <summary>Returns null if the member's own database was not verified.</summary>
     public VerifiedDatabase? VerifiedOwn(EtcdTopology topology) => Verified.GetValueOrDefault(HostDatabase.PathOf(topology));

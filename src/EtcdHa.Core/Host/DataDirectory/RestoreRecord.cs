@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Transport.Shell;
 
@@ -42,6 +43,9 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
 
     /// <summary>The ID of the restored cluster; null if the record is invalid.</summary>
     public string? ClusterId => Source.Split(' ') is [_, "for", var id, ..] ? id : null;
+
+    /// <summary>Checks whether this restore has put the host's data in place.</summary>
+    public bool HasReplacedDataOf(HostEtcd host) => host.DataIds is { } ids && EtcdIds.Hex(ids.ClusterId) == ClusterId;
 
     /// <summary>
     /// The folder in which a restore builds the new data. It is inside the data directory, so that a rename can move the data into place.

@@ -139,7 +139,7 @@ public sealed class SeveralFaultsTests(OwnClusters clusters)
                 ForEach-Object { if ("$_" -match 'swap-data') { Stop-Process -Id $PID -Force } }
             """))
         {
-            killed.WaitForExit();
+            Assert.True(killed.WaitForExit(TimeSpan.FromMinutes(4)));
         }
 
         using var folder = OperatorFolder.Import(owner.Path + "-colleague");
