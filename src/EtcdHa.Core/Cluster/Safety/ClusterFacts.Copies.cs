@@ -121,7 +121,10 @@ internal sealed partial record ClusterFacts
         .. Snapshots.Concat((Backups ?? []).Select(backup => new SavedSnapshot(backup.Snapshot, backup)))
             .DistinctBy(saved => saved.Content.Path).Select(saved => CopyOf(saved, KindOf(saved.Content.Path), host: null)),
         .. Hosts.SelectMany(host => host.Backups, (host, backup) => CopyOf(backup, host.Member)),
-        .. Hosts.SelectMany(host => host.OtherDatabases, (host, database) => CopyOf(database, host)),
+        .. from host in Hosts
+           from database in host.OtherDatabases
+           where host.Verified.GetValueOrDefault(database.Path) is not { IsBlank: true }
+           select CopyOf(database, host),
         .. UnusableFiles.Select(file => new DataCopy(KindOf(file.Path), null, file.Path)
         {
             Integrity = file.IsDamaged ? EtcdDataCopyIntegrity.Damaged : EtcdDataCopyIntegrity.Unknown,
@@ -153,7 +156,7 @@ internal sealed partial record ClusterFacts
             return copy with { Problem = host.Etcd.MissingMount is null ? "etcd uses another directory" : "the disk is not mounted" };
         }
 
-        if (host.ClusterId is null && host.Data.DatabaseSize is null)
+        if (host.ClusterId is null && (host.Data.DatabaseSize is null || host.VerifiedOwn(Topology) is { IsBlank: true }))
         {
             return null;
         }

@@ -60,7 +60,7 @@ internal sealed record VerifiedDatabase(string? Damage)
     /// <summary>The highest revision on any page; null if the pages were not scanned.</summary>
     public long? Revision { get; init; }
 
-    /// <summary>Whether the file is a valid bbolt database that etcd has never written to.</summary>
+    /// <summary>Whether etcd has never written to the database. A member without data leaves such a file when it fails to join.</summary>
     public bool IsBlank { get; init; }
 
     /// <summary>Empty if unknown.</summary>

@@ -21,7 +21,7 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         return facts with { Hosts = await Task.WhenAll(facts.Hosts.Select(host => VerifyAsync(host, limit.Token))) };
     }
 
-    private static VerifiedDatabase Verify(Stream file, bool hasEtcdFailed, CancellationToken cancellationToken)
+    private static VerifiedDatabase Verify(Stream file, bool hasEtcdFailed, bool mayBeBlank, CancellationToken cancellationToken)
     {
         EtcdSnapshot read = SnapshotReader.Read(file, "", cancellationToken);
         string? damage = read.Integrity == EtcdSnapshotIntegrity.Invalid ? read.Findings[^1].ToString() : null;
@@ -30,13 +30,17 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
             return new(Damage: null);
         }
 
-        // Any crash during a commit leaves newer pages, so they count as damage only if etcd rejects the database too.
         DamagedDatabase database = new(file, cancellationToken);
+        if (mayBeBlank && read.Findings is [.., { Fault: EtcdSnapshotFault.NotEtcd }] && database.Revision <= KnownRevision.Empty)
+        {
+            return new(Damage: null) { IsBlank = true };
+        }
+
+        // Any crash during a commit leaves newer pages, so they count as damage only if etcd rejects the database too.
         return new(damage ?? (database.IsIntact ? null : "its tree lacks revisions that other pages have"))
         {
             Revision = database.Revision,
             Members = database.Members,
-            IsBlank = read.Findings is [.., { Fault: EtcdSnapshotFault.NotEtcd }] && database.Revision <= KnownRevision.Empty,
         };
     }
 
@@ -59,17 +63,6 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
             }
         }
 
-        // A member that has lost its data leaves such a file each time that it fails to join.
-        if (host.ClusterId is null && verified.GetValueOrDefault(own) is { IsBlank: true })
-        {
-            verified.Remove(own);
-            host = host with
-            {
-                Data = host.Data with { DatabaseSize = null },
-                OtherDatabases = [.. host.OtherDatabases.Where(other => other.Path != own)],
-            };
-        }
-
         return verified.Count == 0 ? host : host with { Verified = verified };
     }
 
@@ -84,7 +77,8 @@ internal sealed class DamageCheck(ClusterFacts facts, ClusterHosts hosts)
         async Task<VerifiedDatabase?> ReadAllAsync()
         {
             await using FileStream copy = await OpenSnapshot.DownloadAsync(file, Path.GetTempPath(), cancellationToken);
-            return Verify(copy, hasEtcdFailed, cancellationToken);
+            bool mayBeBlank = host.ClusterId is null && path == HostDatabase.PathOf(facts.Topology);
+            return Verify(copy, hasEtcdFailed, mayBeBlank, cancellationToken);
         }
     }
 }
