@@ -33,6 +33,9 @@ public enum EtcdFindingId
     /// <summary>EtcdHa could not determine whether the cluster has a quorum.</summary>
     QuorumUnknown,
 
+    /// <summary>The members answer reads, but etcd commits nothing.</summary>
+    WritesTimeOut,
+
     /// <summary>The cluster has a quorum, but loses it if one more member fails.</summary>
     NoFaultTolerance,
 

@@ -38,6 +38,7 @@ internal static class ClusterDiagnosis
         DataFindings.OfConsistency,
         QuorumFindings.OfQuorumLoss,
         MemberFindings.Of,
+        QuorumFindings.OfWrites,
         QuorumFindings.OfFaultTolerance,
         QuorumFindings.OfConnections,
         HostFindings.OfSettings,

@@ -46,25 +46,6 @@ internal static class NotCheckedFindings
         return [Proposals.Manual($"{task}. Get-EtcdCluster -SkipHostCheck checks only etcd.", member)];
     }
 
-    // Only etcd's own timeout counts, because ours may mean a slow network.
-    private static bool CommitsNothing(ClusterFacts facts)
-        => facts.Health.Where(row => row.HasQuorum == true).All(row => row.HasCommitTimedOut);
-
-    // A member whose Raft log is behind its database applies no entry. A restore from that database starts a new log.
-    private static Finding OfFailedCommit(ClusterFacts facts, EtcdQuorumMember entry, string reason)
-    {
-        const string Clause = "writes keep failing, although the disks and the network work";
-        IEnumerable<Proposal> restore = facts.Copies.Where(copy => copy is { Kind: EtcdDataCopyKind.Member, Problem: null }).Take(1)
-            .Select(best => facts.Commands.RollBackTo(best.Host!).If(EtcdActionCondition.ProblemPersists, Clause));
-        return new(
-            CheckFailed, Critical, entry.Name,
-            $"etcd answers reads, but no member completes a request that is committed like a write ({reason})",
-            restore.Prepend(Proposals.Measure))
-        {
-            Runbook = Runbooks.For(DataDamaged, facts.Topology),
-        };
-    }
-
     private static IEnumerable<Finding> Failed(ClusterFacts facts)
     {
         foreach (EtcdMember member in facts.Unreachable)
@@ -91,9 +72,7 @@ internal static class NotCheckedFindings
                 { StatusError: { Length: > 0 } refusal } => refusal,
                 _ => "the member did not return its status",
             };
-            yield return CommitsNothing(facts)
-                ? OfFailedCommit(facts, member, reason)
-                : new Finding(CheckFailed, NotChecked, member.Name, $"alarms and the database size were not checked: {reason}");
+            yield return new Finding(CheckFailed, NotChecked, member.Name, $"alarms and the database size were not checked: {reason}");
         }
 
         foreach (EtcdDataComparison row in facts.Comparison.Where(r => r is { State: EtcdDataState.Unknown, Member: not null }

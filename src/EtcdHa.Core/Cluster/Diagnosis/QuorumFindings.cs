@@ -84,6 +84,24 @@ internal static class QuorumFindings
         }
     }
 
+    public static IEnumerable<Finding> OfWrites(ClusterFacts facts)
+    {
+        // Only etcd's own timeout counts, because ours may mean a slow network.
+        EtcdEndpointHealth[] reading = [.. facts.Health.Where(row => row.HasQuorum == true)];
+        if (reading.Length == 0 || !reading.All(row => row.HasCommitTimedOut))
+        {
+            yield break;
+        }
+
+        // A member whose Raft log is behind its database applies no entry. A restore from that database starts a new log.
+        const string Clause = "writes keep failing, although the disks and the network work";
+        IEnumerable<Proposal> restore = facts.Copies.Where(copy => copy is { Kind: EtcdDataCopyKind.Member, Problem: null }).Take(1)
+            .Select(best => facts.Commands.RollBackTo(best.Host!).If(EtcdActionCondition.ProblemPersists, Clause));
+        yield return new(
+            WritesTimeOut, Critical, null, "etcd answers reads, but on every member, a request that is committed like a write times out",
+            restore.Prepend(Proposals.Measure));
+    }
+
     public static IEnumerable<Finding> OfConnections(ClusterFacts facts) =>
         from link in facts.Links
         where link.IsConnected == false

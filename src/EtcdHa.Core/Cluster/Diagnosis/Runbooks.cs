@@ -16,7 +16,7 @@ internal static class Runbooks
         ObjectRestoreUnfinished => "DeletedObjects",
         ControllersHeld or ObjectsUnreadable => "DamagedDatabase",
         ClusterDataLost => "DataLoss",
-        DataDamaged => "Recovery",
+        DataDamaged or WritesTimeOut => "Recovery",
         UpgradeUnfinished => "UpgradeRollback",
         MigrationUnfinished => "MigrateToExternalEtcd",
         CaRotationUnfinished => "RotateCa",
