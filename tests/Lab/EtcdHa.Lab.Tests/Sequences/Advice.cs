@@ -68,6 +68,9 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
     /// <summary>Whether the action asks if its snapshot is the cluster's.</summary>
     public bool DoubtsSnapshot => Condition.Contains("SnapshotIsOfThisCluster", StringComparison.Ordinal);
 
+    /// <summary>The names and addresses in the command's -LostMember.</summary>
+    public string[] LostMembers => Values("LostMember");
+
     public bool IsProblem => Severity is "Warning" or "Critical";
 
     /// <summary>Whether this is the manual task that must precede a restore if half of the hosts are gone.</summary>
@@ -81,14 +84,13 @@ internal sealed record AdvisedAction(string Finding, string Severity, string Mem
     {
         LabHost[] hosts = [.. topology.Members.Where(member => Member.Length == 0 || member.Name == Member).Select(member => member.Host)];
         bool hasOtherMember = now.MissingFrom(topology) is not null;
-        string[] lost = Values("LostMember");
 
-        return lost.All(IsLost) && Condition.Split(", ").All(condition => condition switch
+        return LostMembers.All(IsLost) && Condition.Split(", ").All(condition => condition switch
         {
             "None" or "MaintenanceIsFinished" or "NoNewerCopyExists" => true,
             "SnapshotIsOfThisCluster" => Values("BackupPath").All(backups.IsOwn),
             "ChangedElsewhere" => !hosts.Contains(gone) && hosts.Any(host => now[host].HasData),
-            "HostIsGone" => hosts.Contains(gone) || lost.Length > 0,
+            "HostIsGone" => hosts.Contains(gone) || LostMembers.Length > 0,
             "HostCanReturn" => !hosts.Contains(gone),
             "NotInstalled" => now.Acknowledged.Count == 0,
             "ProblemPersists" => hasWaited,

@@ -305,6 +305,12 @@ internal sealed partial class SequenceRun : IDisposable
             string command = WithOtherNode(next.Command);
             CommandResult result = _runner.Execute(new(Step.Recover), () => command);
 
+            if (result.ErrorIds.SequenceEqual([nameof(EtcdError.RestoreOriginalRunning)]) && ReturnedHost(next) is { } returned)
+            {
+                followed.Add(GiveUp(returned, result));
+                continue;
+            }
+
             // A member can recover by itself between the advice and the command. The command is then right to refuse.
             bool hasRecovered = Now.Serving.Any(host => before[host.Host].Data is null)
                 && (result.IsRefused || result.ErrorIds.SequenceEqual([nameof(EtcdError.MemberAlreadyHealthy)]));
@@ -339,6 +345,21 @@ internal sealed partial class SequenceRun : IDisposable
 
         _observer.ObserveUntil(8, IsSettled);
         return $"shell commands for {task.Finding}";
+    }
+
+    // The operator takes a replaced host for gone. If it is back and runs etcd, the restore is right to refuse.
+    private LabHost? ReturnedHost(AdvisedAction restore) => _faults.UsableHosts.FirstOrDefault(
+        host => restore.LostMembers.Contains(host.Address) && Now.Listed(host) is null && Now[host] is { HasData: true, Process: not "" });
+
+    private string GiveUp(LabHost returned, CommandResult refusal)
+    {
+        foreach (string line in ShellAdvice.CommandsIn(string.Join('\n', refusal.Lines)))
+        {
+            _runner.Transcript.Add($"{returned}$ {line} (exit code {returned.TryRoot(line).ExitCode})");
+        }
+
+        _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, now => now[returned].Process.Length == 0);
+        return $"stop etcd on {returned}";
     }
 
     // Edits the topology file as an operator would. The only host that never returns is that of the second cluster.

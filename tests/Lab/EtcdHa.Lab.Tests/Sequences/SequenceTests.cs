@@ -67,6 +67,11 @@ public sealed class SequenceTests(OwnClusters clusters)
     public void A_stacked_cluster_that_is_imported_from_its_first_node_after_all_nodes_were_wiped_is_restored()
         => Replay("cluster 3 3.5.30 no-ca-key stacked; wipe 0,2,1; import 0; advice 0; recover");
 
+    // Shortened from seed 939733985.
+    [LabFact]
+    public void A_restore_that_finds_etcd_on_a_replaced_host_succeeds_after_the_printed_stop()
+        => Replay("cluster 3 3.5.16 no-ca-key; cut 0; replace 0; reinstall 0,1,2; recover");
+
     // Without variables the seeds are always the same, so that a failure in CI is caused by the commit and not by the choice of seeds.
     [LabFact]
     public void A_series_of_seeds_breaks_no_rule()
