@@ -333,14 +333,19 @@ internal sealed partial class SequenceRun : IDisposable
     }
 
     // An operator who pastes the lines continues after an error. If the task has no effect, it is advised until rule f fails.
+    private void Paste(LabHost host, IEnumerable<string> lines)
+    {
+        foreach (string line in lines)
+        {
+            _runner.Transcript.Add($"{host}$ {line} (exit code {host.TryRoot(line).ExitCode})");
+        }
+    }
+
     private string RunOnHosts(AdvisedAction task)
     {
         foreach (Member member in _workstation.Topology.Members.Where(member => task.Targets.Contains(member.Name)))
         {
-            foreach (string line in task.ShellCommands)
-            {
-                _runner.Transcript.Add($"{member.Host}$ {line} (exit code {member.Host.TryRoot(line).ExitCode})");
-            }
+            Paste(member.Host, task.ShellCommands);
         }
 
         _observer.ObserveUntil(8, IsSettled);
@@ -353,11 +358,7 @@ internal sealed partial class SequenceRun : IDisposable
 
     private string GiveUp(LabHost returned, CommandResult refusal)
     {
-        foreach (string line in ShellAdvice.CommandsIn(string.Join('\n', refusal.Lines)))
-        {
-            _runner.Transcript.Add($"{returned}$ {line} (exit code {returned.TryRoot(line).ExitCode})");
-        }
-
+        Paste(returned, ShellAdvice.CommandsIn(string.Join('\n', refusal.Lines)));
         _observer.ObserveUntil(CheckedObserver.TimeoutSeconds, now => now[returned].Process.Length == 0);
         return $"stop etcd on {returned}";
     }
