@@ -1,4 +1,5 @@
 using System.Formats.Asn1;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using EtcdHa.Core.Documents.Pki;
 
@@ -6,14 +7,24 @@ namespace EtcdHa.Core.Tests.Documents.Pki;
 
 public class CertificateFactoryTests
 {
-    [Theory]
-    [InlineData(EtcdKeyAlgorithm.Rsa2048, 1675, 1679)]
-    [InlineData(EtcdKeyAlgorithm.EcdsaP256, 227, 227)]
-    public void Key_files_have_the_same_size_as_those_of_kubeadm(EtcdKeyAlgorithm algorithm, int least, int most)
+    [Fact]
+    public void An_ECDSA_key_file_has_the_same_size_as_that_of_kubeadm()
     {
-        // The sizes come from stat.txt in the golden files. The size of an RSA key varies with the leading zeros of its integers.
-        using PemWithKey ca = Make.Ca(algorithm);
-        Assert.InRange(ca.KeyPem.Length, least, most);
+        // The size comes from stat.txt in the golden files.
+        using PemWithKey ca = Make.Ca(EtcdKeyAlgorithm.EcdsaP256);
+        Assert.Equal(227, ca.KeyPem.Length);
+    }
+
+    [Fact]
+    public void An_RSA_key_file_is_a_PKCS1_PEM_file_like_that_of_kubeadm()
+    {
+        // The size varies with the leading zeros of the key's integers, so the file is compared with another encoder's output.
+        using PemWithKey ca = Make.Ca(EtcdKeyAlgorithm.Rsa2048);
+        using var key = RSA.Create();
+        key.ImportFromPem(Make.KeyText(ca));
+
+        Assert.Equal(2048, key.KeySize);
+        Assert.Equal(key.ExportRSAPrivateKeyPem() + "\n", Make.KeyText(ca));
     }
 
     [Fact]
