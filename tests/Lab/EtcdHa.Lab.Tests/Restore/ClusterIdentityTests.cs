@@ -118,7 +118,8 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
         using var imported = OperatorFolder.Import(root + "/imported");
         imported.Succeed("$null = T | Import-EtcdCluster -Refresh; T | Backup-EtcdCluster ../backups");
 
-        Assert.Contains($"-SourceCluster {Uid(prod)}", imported.ImportWarnings, StringComparison.Ordinal);
+        // The advice quotes a UID that starts with a digit.
+        Assert.Matches($"-SourceCluster '?{Uid(prod)}", imported.ImportWarnings);
         Assert.NotEqual(Uid(prod), Uid(imported));
         Assert.DoesNotContain(Status(prod, "-BackupPath ../backups").Findings, f => f.Id == EtcdFindingId.ClusterDataLost);
     }
