@@ -7,6 +7,7 @@
 #   play.yaml  the manifest, adapted for podman
 #   run        the number of restarts
 #   processes  one line per container: its process ID and its container ID
+#   starting   the pod's uid, while its containers are being started
 
 declare -A text=()   # file → its content at the last read
 declare -A fault=()  # file → why it is not a valid pod; empty if it is valid
@@ -177,20 +178,32 @@ all_run() { # FOLDER
 in_scope() { systemd-run --quiet --scope --slice=kubepods.slice "$@"; }
 
 start_pod() { # POD RESTARTS
-    local folder=$STATE/pods/$1 file=${wanted[$1]} errors
+    local folder=$STATE/pods/$1 file=${wanted[$1]}
     [ "$2" != 0 ] || log I kubelet.go:2446 "\"SyncLoop ADD\" source=\"file\" pods=[\"${1%%_*}/${1#*_}-$node\"]"
     mkdir -p "$folder"
     count_restart "${uid[$file]}"
-    keep_logs "$1"
-    # podman would restart a container at once and forever, so restarts are left to this script. podman passes a probe's URL to a shell, so
-    # each & in the URL is escaped.
-    sed -e '/^  restartPolicy:/d' -e 's/^spec:$/&\n  restartPolicy: Never/' -e '/^ *path: .*[?]/s/&/\\&/g' <<<"${good[$file]}" >"$folder/play.yaml"
-    errors=$(in_scope podman kube play --replace "$folder/play.yaml" 2>&1 >/dev/null) ||
-        log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"$(tail -n 1 <<<"$errors")\" pod=\"${1%%_*}/${1#*_}-$node\""
+    if [ -e "$folder/starting" ] && [ "$(<"$folder/starting")" = "${uid[$file]}" ]; then
+        # The kubelet was restarted during this start. A real kubelet keeps the containers that it finds, so only wait for podman.
+        flock "$folder/starting" true
+    else
+        start_containers "$1"
+    fi
     awk '$1 == "image:" { print $2 }' "$folder/play.yaml" | xargs -r -n 1 /usr/lib/etcdha-lab/images-of-runtime pull >/dev/null
     echo "$2" >"$folder/run"
     note_containers "$1" "$2"
     echo "${uid[$file]}" >"$folder/uid"
+    rm "$folder/starting"
+}
+
+start_containers() { # POD
+    local folder=$STATE/pods/$1 file=${wanted[$1]} errors
+    keep_logs "$1"
+    # podman would restart a container at once and forever, so restarts are left to this script. podman passes a probe's URL to a shell, so
+    # each & in the URL is escaped.
+    sed -e '/^  restartPolicy:/d' -e 's/^spec:$/&\n  restartPolicy: Never/' -e '/^ *path: .*[?]/s/&/\\&/g' <<<"${good[$file]}" >"$folder/play.yaml"
+    echo "${uid[$file]}" >"$folder/starting"
+    errors=$(in_scope flock --close "$folder/starting" podman kube play --replace "$folder/play.yaml" 2>&1 >/dev/null) ||
+        log E pod_workers.go:1301 "\"Error syncing pod, skipping\" err=\"$(tail -n 1 <<<"$errors")\" pod=\"${1%%_*}/${1#*_}-$node\""
 }
 
 end_pod() { # POD
