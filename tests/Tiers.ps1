@@ -127,6 +127,7 @@ $ciClasses = @{
     salvage    = 'DamagedDatabaseTests'
     kills      = 'InterruptionTests'
     members    = 'UninstallTests', 'DataTests', 'MemberTests', 'MembershipTests'
+    procedures = 'MigrationTests', 'LiveCaRotationTests', 'ClusterIdentityTests'
 }
 
 function New-CiJob {
@@ -144,6 +145,7 @@ $tiers = @{
         kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob kubernetes } }
         salvage       = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob salvage } }
         kills         = @{ Needs = 'lab'; Jobs = { New-CiJob kills } }
+        procedures    = @{ Needs = 'lab'; Jobs = { New-CiJob procedures } }
         readme        = @{ Needs = 'lab', 'pester'; Jobs = { New-PesterJob readme '-Readme' } }
 
         # This part also takes any other lab test that is marked [Integration].

@@ -20,6 +20,7 @@ public sealed class LiveCaRotationTests(OwnClusters clusters)
     public Task An_interrupted_rotation_of_five_members_is_resumed_and_no_write_fails() => ResumeRotationAsync(members: 5);
 
     [LabFact]
+    [Integration]
     public void A_cluster_whose_CA_has_expired_gets_a_new_CA_and_keeps_its_data()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

@@ -85,6 +85,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [Integration]
     public async Task A_member_that_lost_its_data_or_was_removed_is_replaced_and_no_write_fails()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);

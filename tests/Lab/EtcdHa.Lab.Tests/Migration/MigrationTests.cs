@@ -45,6 +45,7 @@ public sealed class MigrationTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [Integration]
     public void An_undo_restores_the_control_plane_even_with_an_old_member_stopped_and_a_new_member_lost()
     {
         using var cluster = new StackedCluster(clusters.Reset());

@@ -50,6 +50,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     }
 
     [LabFact]
+    [Integration]
     public void A_break_that_the_status_has_shown_stays_after_the_revision_has_caught_up()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
