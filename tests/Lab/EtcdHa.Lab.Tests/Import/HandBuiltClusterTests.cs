@@ -238,9 +238,11 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
         var cluster = new HandBuiltCluster(clusters);
         cluster.Edit("""
             sed -i 's|--listen-client-urls=|&https://127.0.0.1:2379,|' $m
-            echo '    - --etcd-servers=https://127.0.0.1:2379' > /etc/kubernetes/manifests/kube-apiserver.yaml
             touch /etc/kubernetes/kubelet.conf
             """);
+        using IDisposable first = ApiServer.Run(cluster.Hosts[0], StackedCluster.Local);
+        using IDisposable second = ApiServer.Run(cluster.Hosts[1], StackedCluster.Local);
+        using IDisposable third = ApiServer.Run(cluster.Hosts[2], StackedCluster.Local);
 
         using OperatorFolder folder = cluster.Import("");
 
