@@ -18,7 +18,7 @@ public class CertificateFactoryTests
     [Fact]
     public void An_RSA_key_file_is_a_PKCS1_PEM_file_like_that_of_kubeadm()
     {
-        // The size varies with the leading zeros of the key's integers, so the file is compared with another encoder's output.
+        // The size varies with the leading zeros of the key's integers, so the test checks the format instead.
         using PemWithKey ca = Make.Ca(EtcdKeyAlgorithm.Rsa2048);
         using var key = RSA.Create();
         key.ImportFromPem(Make.KeyText(ca));
