@@ -180,7 +180,9 @@ public sealed class RealKubernetesTests
         MemberData.LoseHost(spare);
 
         folder.Succeed($"$rollback = T | {Restore} -BackupPath ./backups -Rollback", timeout);
-        KubernetesOperator.RequireOk(folder);
+
+        // A backup from before a restore does not count as a backup of the restored cluster.
+        Assert.Equal(EtcdFindingId.BackupMissing, Assert.Single(KubernetesOperator.ReadProblems(folder)).Id);
         Assert.Equal(["in-the-backup"], ConfigMaps(controlPlane));
         folder.Succeed($"T | {Restore} -BackupPath $rollback.Details.UndoSnapshotPath -Rollback", timeout);
         Assert.Equal(["newer"], ConfigMaps(controlPlane));
@@ -225,7 +227,6 @@ public sealed class RealKubernetesTests
         folder.Succeed(forced.Warnings.SelectMany(warning => warning.Split('\n', StringSplitOptions.TrimEntries))
             .Single(line => line.StartsWith("Restore-EtcdCluster ", StringComparison.Ordinal)));
         controlPlane.Kubectl("get secrets --all-namespaces");
-
     }
 
     [LabFact]

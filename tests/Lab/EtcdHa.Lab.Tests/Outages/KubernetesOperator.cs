@@ -33,7 +33,9 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
         return status;
     }
 
-    public static void RequireOk(OperatorFolder folder) => Assert.Empty(Problems(ReadStatus(folder)));
+    public static IEnumerable<EtcdFinding> ReadProblems(OperatorFolder folder) => Problems(ReadStatus(folder));
+
+    public static void RequireOk(OperatorFolder folder) => Assert.Empty(ReadProblems(folder));
 
     public OperatorFolder Import()
     {
