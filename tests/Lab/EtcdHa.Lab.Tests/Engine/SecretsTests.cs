@@ -86,7 +86,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
             $with = $say + @{ KeyPassphrase = $passphrase; SudoPassword = $sudo }
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY @say
             $settings = @{ SshUser = 'operator'; KnownHostsFile = $knownHosts; KubernetesVersion = $lab.KubernetesVersion
-                ImageTag = $lab.ImageTag; KeyAlgorithm = 'ECDSA-P256'; InitialClusterToken = 'secrets' }
+                ImageTag = $lab.ImageTag; EncryptionAlgorithm = 'ECDSA-P256'; InitialClusterToken = 'secrets' }
             $members = $hosts | New-EtcdMember
             $members | New-EtcdTopology @settings | ForEach-Object { $byPassword = $_; $_ }
             $members | New-EtcdTopology @settings -IdentityFile $key | ForEach-Object { $topology = $_; $_ }
