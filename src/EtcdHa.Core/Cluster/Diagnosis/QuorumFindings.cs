@@ -98,7 +98,7 @@ internal static class QuorumFindings
         IEnumerable<Proposal> restore = facts.Copies.Where(copy => copy is { Kind: EtcdDataCopyKind.Member, Problem: null }).Take(1)
             .Select(best => facts.Commands.RollBackTo(best.Host!).If(EtcdActionCondition.ProblemPersists, Clause));
         yield return new(
-            WritesTimeOut, Critical, null, "etcd answers reads, but on every member, a request that is committed like a write times out",
+            WritesTimeOut, Critical, null, "each member that answers reads times out on a request that is committed like a write",
             restore.Prepend(Proposals.Measure));
     }
 
