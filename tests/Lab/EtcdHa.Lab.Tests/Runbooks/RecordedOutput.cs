@@ -31,13 +31,17 @@ internal static partial class RecordedOutput
         ? "(no output)"
         : string.Join('\n', HeaderOrBoolean().Matches(output).Select(line => Spaces().Replace(line.Value.Trim(), " ")).Distinct());
 
-    private static string Words(string text) => Spaces().Replace(Varying().Replace(text, ""), "");
+    private static string Words(string text) => Spaces().Replace(Varying().Replace(SilentHost().Replace(text, "(silent)"), ""), "");
 
     [GeneratedRegex(@"^.+(?=\n *-{2,}( +-+)*$)|^(True|False)$", RegexOptions.Multiline)]
     private static partial Regex HeaderOrBoolean();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();
+
+    // Timing decides whether a command stops waiting for a dead host before or after the SSH client does.
+    [GeneratedRegex(@"\S+@\S+:\s+no\s+answer\s+within\s+\d+\s+s|\S+\s+did\s+not\s+complete\s+the\s+SSH\s[\w\s]+?seconds")]
+    private static partial Regex SilentHost();
 
     // A fingerprint, a hexadecimal ID, a number with its unit, a role, or the line under a table header.
     [GeneratedRegex(

@@ -16,6 +16,12 @@ public sealed class RunbookFormatTests
         isStale, RecordedOutput.Difference("infra2 is the leader of 0a1b2c3d4e5f6a7b (1.5 s)\n", printed, isTrimmed: false) is not null);
 
     [Fact]
+    public void Recorded_output_is_current_with_either_timeout_of_a_dead_host() => Assert.Null(RecordedOutput.Difference(
+        "WARNING: ubuntu@10.0.0.8: no answer within 10 s. The files\n",
+        "WARNING: 10.0.0.8:22 did not complete the SSH connection and login\nwithin 30 seconds. The files",
+        isTrimmed: false));
+
+    [Fact]
     public void Every_runbook_has_a_topic_a_test_valid_links_and_code_that_parses()
     {
         string tests = string.Concat(
