@@ -153,7 +153,7 @@ public sealed class StackedRunbookTests : IDisposable
             ip route replace default via 10.0.0.1
             """);
         string[] commands = CommandsInRefusalOf($"Set-EtcdMember ./etcd.yaml -Member infra0 -Address {Address}");
-        First.Root(string.Join('\n', commands[..^1]));
+        First.Root(string.Join('\n', commands[..^1]), timeoutSec: 300);
         First.Root($"until {commands[^1]}; do sleep 1; done", timeoutSec: 180);
 
         Succeed($"Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force; {Import}; Test-EtcdClusterHealth ./etcd.yaml -Wait");
