@@ -24669,6 +24669,7 @@
     <maml:description>
       <maml:para>With -Address, the member moves to another IP address of the same host. With -NewName, the member is renamed. The member keeps its ID and its data, gets new certificates, and restarts once. The other members do not restart.</maml:para>
       <maml:para>For -Address, the host must have both addresses, and the member must still respond at the old one. Otherwise, the cmdlet refuses and changes nothing. If the old address is already gone, use Repair-EtcdMember -Address, even for the same host.</maml:para>
+      <maml:para>The host can still connect to the other members from the old address, so the cmdlet adds that address to the member's peerCertSANs. After you have removed the address from the host, delete it from the topology and run Install-EtcdCluster.</maml:para>
       <maml:para>The cmdlet refuses to continue if the cluster would lose its quorum while the member restarts. If the cmdlet is interrupted, run it again. To move a member to a different host, use Repair-EtcdMember -Address.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>

@@ -49,7 +49,7 @@ public sealed class TopologyStoreTests : IDisposable
         TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), added] }, old.Members[0]));
         Assert.Equal([.. old.Members.Skip(1), added], TopologyFiles.Load(File1).Members);
 
-        EtcdMember moved = added with { Address = "10.0.0.98", SshTarget = new("admin@spare") };
+        EtcdMember moved = added with { Address = "10.0.0.98", SshTarget = new("admin@spare"), PeerCertSans = [added.Address] };
         TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), moved] }, moved));
         EtcdMember renamed = moved with { Name = "web" };
         TopologyFiles.Edit(File1, file => file.WithMemberOf(replaced with { Members = [.. old.Members.Skip(1), renamed] }, renamed));

@@ -11,7 +11,14 @@ internal static class TopologyChanges
     {
         EtcdMember? old = file.Members.FirstOrDefault(m => m.Name == changed.Name)
             ?? file.Members.FirstOrDefault(m => m.Address == changed.Address);
-        EtcdMember? now = old is null ? null : old.At(changed.Address) with { Name = changed.Name, SshTarget = changed.SshTarget };
+        EtcdMember? now = old is null ? null : old.At(changed.Address) with
+        {
+            Name = changed.Name,
+            SshTarget = changed.SshTarget,
+
+            // A member that moves on its host keeps its old address as a SAN.
+            PeerCertSans = [.. old.PeerCertSans.Union(changed.PeerCertSans.Intersect([old.Address]))],
+        };
         bool isRemoved = !desired.Members.Any(m => m.Name == changed.Name);
         return file with
         {

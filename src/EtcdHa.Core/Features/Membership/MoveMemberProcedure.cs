@@ -62,7 +62,11 @@ internal sealed class MoveMemberProcedure(ClusterContext context, ChangeMemberRe
     protected override async Task<MoveMemberState> ObserveAsync(CancellationToken cancellationToken)
     {
         EtcdMember member = request.Member;
-        EtcdMember moved = request.Changed;
+
+        // The host can still connect from its old address, and etcd rejects a peer whose certificate lacks that address (listener_tls.go).
+        EtcdMember moved = request.Changed.Address == member.Address
+            ? request.Changed
+            : request.Changed with { PeerCertSans = [.. member.PeerCertSans.Union([member.Address])] };
         EtcdTopology desired = Replaced(member, moved);
         await Context.Hosts.RedirectAsync(member, moved);
         ClusterMembership kept = await For(desired, moved).KeepManifestAsync(member, isResumed: false, cancellationToken);

@@ -13,6 +13,8 @@ namespace EtcdHa.Commands;
 /// its ID and its data, gets new certificates, and restarts once. The other members do not restart.</para>
 /// <para>For -Address, the host must have both addresses, and the member must still respond at the old one. Otherwise, the cmdlet refuses
 /// and changes nothing. If the old address is already gone, use Repair-EtcdMember -Address, even for the same host.</para>
+/// <para>The host can still connect to the other members from the old address, so the cmdlet adds that address to the member's
+/// peerCertSANs. After you have removed the address from the host, delete it from the topology and run Install-EtcdCluster.</para>
 /// <para>The cmdlet refuses to continue if the cluster would lose its quorum while the member restarts. If the cmdlet is interrupted, run
 /// it again. To move a member to a different host, use Repair-EtcdMember -Address.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the

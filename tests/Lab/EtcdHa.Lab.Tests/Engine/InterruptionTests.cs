@@ -128,7 +128,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     [LabFact]
     public async Task An_interrupted_move_to_another_address_resumes()
     {
-        const string Address = "10.0.0.57";
+        const string Address = "10.0.0.58";
         Build();
         string known = Path.GetDirectoryName(Folder.Path) + "/known_hosts";
         File.WriteAllText(

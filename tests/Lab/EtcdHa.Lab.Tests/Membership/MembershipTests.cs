@@ -161,6 +161,41 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
+    // etcd also accepts a peer whose source address is the result of a name lookup, so the hosts' names must not resolve.
+    [LabFact]
+    public void All_members_move_while_their_hosts_still_connect_from_the_old_addresses()
+    {
+        (LabHost Host, string Address)[] moves = [.. LabEnvironment.Hosts().Select((host, index) => (host, $"10.0.0.{56 + index}"))];
+        string root = clusters.Reset();
+        using var folder = OperatorFolder.Build(root + "/operator");
+        string known = root + "/known_hosts";
+        File.WriteAllText(known, moves.Aggregate(
+            File.ReadAllText(LabEnvironment.KnownHosts),
+            (text, move) => text.Replace($"{move.Host.Address},", $"{move.Host.Address},{move.Address},", StringComparison.Ordinal)));
+        File.WriteAllText(
+            folder.TopologyFile, File.ReadAllText(folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
+        IDisposable[] faults =
+        [
+            .. moves.Select(move => move.Host.Inject(
+                $"ip addr add {move.Address}/24 dev eth0; cp /etc/hosts /root/hosts; grep -v infra /root/hosts > /etc/hosts",
+                $"ip addr del {move.Address}/24 dev eth0; cat /root/hosts > /etc/hosts; rm /root/hosts")),
+        ];
+        try
+        {
+            foreach ((LabHost host, string address) in moves)
+            {
+                folder.Succeed($"T | Set-EtcdMember -Member {host.Name} -Address {address} -HealthTimeout 60");
+            }
+
+            Assert.Equal(EtcdClusterState.Ok, folder.Succeed("T | Get-EtcdCluster -Timeout 60").As<EtcdClusterStatus>().Single().State);
+            folder.RequireNoDrift();
+        }
+        finally
+        {
+            Array.ForEach(faults, fault => fault.Dispose());
+        }
+    }
+
     [LabFact]
     public async Task A_member_is_repaired_on_its_wiped_host_or_on_a_new_host_and_no_write_fails()
     {
