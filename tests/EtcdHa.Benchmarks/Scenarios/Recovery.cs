@@ -5,7 +5,7 @@ internal static class Recovery
 {
     private const int Megabytes = 400;
 
-    // With the overhead of the database, 2000 MB of values exceed etcd's default quota of 2 GiB.
+    // The database must stay below etcd's default quota of 2 GiB.
     private const int LargeMegabytes = 1900;
 
     public static async IAsyncEnumerable<Row> BackupAsync(Bench bench, int rounds)

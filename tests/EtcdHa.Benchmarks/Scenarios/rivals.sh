@@ -55,16 +55,19 @@ reset() {
 health() { timed etcdctl --endpoints "https://${addresses[0]}:2379" endpoint health --cluster; }
 
 # A member keeps its newest 5000 writes in memory and in its log, and the lab's disks are in memory too. So one local etcd takes the
-# writes, and the cluster is restored from its snapshot.
+# writes, and the cluster is restored from its snapshot. The writes leave free pages, which count toward the quota until they are
+# defragmented.
 fill() { # MEGABYTES
     local key url=http://127.0.0.1:23790 programs=${ETCDHA_TEST_NEWEST_ETCD%/*}
     mkdir -p backups
     etcdctl --endpoints "https://${addresses[0]}:2379" snapshot save backups/snapshot.db
     "$programs/etcdutl" snapshot restore backups/snapshot.db --data-dir filled
-    "$programs/etcd" --data-dir filled --listen-client-urls $url --advertise-client-urls $url --unsafe-no-fsync --log-level error &
+    "$programs/etcd" --data-dir filled --listen-client-urls $url --advertise-client-urls $url --unsafe-no-fsync --log-level error \
+        --quota-backend-bytes $((8 << 30)) &
     trap 'kill $!' EXIT
     until "$programs/etcdctl" --endpoints $url endpoint health; do :; done
     for key in $(seq "$1"); do head -c 1000000 /dev/urandom | "$programs/etcdctl" --endpoints $url put "$1-$key" >/dev/null; done
+    "$programs/etcdctl" --endpoints $url --command-timeout 10m defrag
     "$programs/etcdctl" --endpoints $url snapshot save backups/snapshot.db
     trap - EXIT
     kill $!
