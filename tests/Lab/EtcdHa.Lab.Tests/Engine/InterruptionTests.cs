@@ -130,13 +130,7 @@ public sealed class InterruptionTests(OwnClusters clusters) : IDisposable
     {
         const string Address = "10.0.0.58";
         Build();
-        string known = Path.GetDirectoryName(Folder.Path) + "/known_hosts";
-        File.WriteAllText(
-            known,
-            File.ReadAllText(LabEnvironment.KnownHosts)
-                .Replace(_hosts[2].Address + ",", $"{_hosts[2].Address},{Address},", StringComparison.Ordinal));
-        File.WriteAllText(
-            Folder.TopologyFile, File.ReadAllText(Folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
+        Folder.TrustSecondAddresses((_hosts[2], Address));
         using IDisposable second = _hosts[2].Inject($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
 
         await InterruptAsync($"Set-EtcdMember -Member infra2 -Address {Address}", [0, 1], minHealthy: 2);

@@ -45,6 +45,12 @@ public static class LabEnvironment
     /// <summary>The same hosts by their IPv6 addresses.</summary>
     internal static IReadOnlyList<LabHost> Hosts6(int count = 3) => Hosts("ETCDHA_LAB_HOSTS6", count);
 
+    /// <summary>Writes a copy of the lab's known_hosts in which each host's key also covers a second address.</summary>
+    internal static void WriteKnownHosts(string file, params (LabHost Host, string Address)[] seconds)
+        => File.WriteAllText(file, seconds.Aggregate(
+            File.ReadAllText(KnownHosts),
+            (text, pair) => text.Replace($"{pair.Host.Address},", $"{pair.Host.Address},{pair.Address},", StringComparison.Ordinal)));
+
     /// <summary>Returns the hosts to their state before any installation.</summary>
     internal static void Reset()
     {

@@ -106,6 +106,14 @@ internal sealed class OperatorFolder : IDisposable
         return new(Path + suffix);
     }
 
+    /// <summary>Makes the topology accept each host's key at a second address too.</summary>
+    public void TrustSecondAddresses(params (LabHost Host, string Address)[] seconds)
+    {
+        string known = Path + ".known_hosts";
+        LabEnvironment.WriteKnownHosts(known, seconds);
+        File.WriteAllText(TopologyFile, File.ReadAllText(TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
+    }
+
     /// <summary>What the scripts have written to the host, such as the plans of -WhatIf.</summary>
     public IEnumerable<string> HostLines => _session.HostLines;
 

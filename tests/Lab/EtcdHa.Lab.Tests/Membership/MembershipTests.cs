@@ -130,10 +130,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         using LabSession session = Begin(hosts, out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         string known = staging + ".known_hosts";
-        File.WriteAllText(
-            known,
-            File.ReadAllText(LabEnvironment.KnownHosts)
-                .Replace(hosts[1].Address + ",", $"{hosts[1].Address},{Address},", StringComparison.Ordinal));
+        LabEnvironment.WriteKnownHosts(known, (hosts[1], Address));
         session.Set("topology", topology with { Ssh = topology.Ssh with { KnownHostsFile = [known] } });
         await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[2]], staging);
         string id = Id(session, "infra1");
@@ -166,14 +163,8 @@ public sealed class MembershipTests(OwnClusters clusters)
     public void All_members_move_while_their_hosts_still_connect_from_the_old_addresses()
     {
         (LabHost Host, string Address)[] moves = [.. LabEnvironment.Hosts().Select((host, index) => (host, $"10.0.0.{56 + index}"))];
-        string root = clusters.Reset();
-        using var folder = OperatorFolder.Build(root + "/operator");
-        string known = root + "/known_hosts";
-        File.WriteAllText(known, moves.Aggregate(
-            File.ReadAllText(LabEnvironment.KnownHosts),
-            (text, move) => text.Replace($"{move.Host.Address},", $"{move.Host.Address},{move.Address},", StringComparison.Ordinal)));
-        File.WriteAllText(
-            folder.TopologyFile, File.ReadAllText(folder.TopologyFile).Replace(LabEnvironment.KnownHosts, known, StringComparison.Ordinal));
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/operator");
+        folder.TrustSecondAddresses(moves);
         IDisposable[] faults =
         [
             .. moves.Select(move => move.Host.Inject(
