@@ -182,7 +182,7 @@ Describe 'The pipeline of the kubeadm guide' {
         Assert-GuideSucceeds
     }
 
-    It 'reports that the kubelet is not running if the kubelet crashes' -Tag FirstStart {
+    It 'names the missing file if the kubelet crashes without its configuration' -Tag FirstStart {
         $null = Install-EtcdKubeletService ./etcd.yaml | New-EtcdKubeadmConfig | New-EtcdCertificateSet | Copy-EtcdMemberFiles
         Invoke-Lab ssh $second.Name 'sudo rm /etc/kubernetes/kubelet-etcd.yaml; sudo systemctl restart kubelet'
 
@@ -190,7 +190,7 @@ Describe 'The pipeline of the kubeadm guide' {
             Test-EtcdClusterHealth -Wait -Quiet -WarningVariable warned -ErrorAction SilentlyContinue 3>$null 6>$null
 
         $healthy | Should -BeExactly $false
-        "$failed $warned" | Should -Match "$second.*kubelet is not running"
+        "$failed $warned" | Should -Match "KubeletDown on $second.*kubelet-etcd.yaml does not exist"
         Assert-GuideSucceeds
     }
 

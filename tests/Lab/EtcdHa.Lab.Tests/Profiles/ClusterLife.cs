@@ -19,7 +19,8 @@ internal static class ClusterLife
         Assert.NotEmpty(Succeed("T | Get-EtcdLog").Output);
 
         Put("before-the-backup");
-        Assert.True(Succeed("T | Backup-EtcdCluster ./backups").As<EtcdBackup>().Single().IsVerified);
+        EtcdBackup backup = Succeed("T | Backup-EtcdCluster ./backups").As<EtcdBackup>().Single();
+        Assert.True(backup.IsVerified);
         Put("after-the-backup");
 
         Succeed("T | Register-EtcdBackupSchedule -Interval 24h -KeepLast 2");
@@ -29,7 +30,8 @@ internal static class ClusterLife
         Succeed("T | Update-EtcdCertificate");
         Assert.Empty(hosts.Select(host => host.Sha256(ServerCertificate)).Intersect(oldCertificates));
 
-        Succeed("T | Restore-EtcdCluster -BackupPath ./backups -Rollback -ClusterName \"$(T)\"");
+        // The scheduled backup is newer, so the restore would refuse to choose from the folder.
+        Succeed($"T | Restore-EtcdCluster -BackupPath '{backup.Path}' -Rollback -ClusterName \"$(T)\"");
         Assert.All(hosts, host => Assert.Equal("before-the-backup", host.Kept()));
         RequireOk();
 
