@@ -208,7 +208,7 @@ $tiers.Soak.integration = @{ Needs = 'lab', 'tools'; Jobs = { New-CoreIntegratio
 
 # xUnit runs the rows of a theory one after another, which would take longer than a job may run.
 $tiers.Soak.states = @{
-    Jobs = { 'stacked', 'external' | ForEach-Object { New-XunitJob "states-$_" $core '-preEnumerateTheories', '-method', $everyState, '-trait', "shape=$_" } }
+    Jobs = { 1..4 | ForEach-Object { New-XunitJob "states-$_" $core '-preEnumerateTheories', '-method', $everyState, '-trait', "share=$_" } }
 }
 
 $tiers.Soak.acceptance = @{

@@ -15,15 +15,17 @@ public sealed class DecisionTests(ITestOutputHelper output)
 {
     private const int MaxCommands = 6;
 
-    public static IEnumerable<TheoryDataRow<string, string, bool>> Situations =>
+    // tests/Tiers.ps1 runs each share as a job. The stacked rows take three times as long, so every share gets some of them.
+    public static IEnumerable<TheoryDataRow<string, string, bool>> Situations => (
+        from isStacked in (bool[])[false, true]
         from unfinished in Enum.GetValues<Unfinished>()
         from workstation in Enum.GetNames<Workstation>()
-        from isStacked in (bool[])[false, true]
         where !isStacked || ModelCluster.CanBeStacked(unfinished)
-        select new TheoryDataRow<string, string, bool>(unfinished.ToString(), workstation, isStacked)
+        select (unfinished, workstation, isStacked))
+        .Select((row, index) => new TheoryDataRow<string, string, bool>(row.unfinished.ToString(), row.workstation, row.isStacked)
         {
-            Traits = { ["shape"] = [isStacked ? "stacked" : "external"] },
-        };
+            Traits = { ["share"] = [$"{(index % 4) + 1}"] },
+        });
 
     [Theory]
     [Soak]
