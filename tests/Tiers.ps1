@@ -112,6 +112,8 @@ $integration = '-trait', 'tier=integration', '-trait-', 'tier=soak'
 $unitOnly = '-trait-', 'tier=integration', '-trait-', 'tier=soak'
 $unit = @{ Jobs = { (New-XunitJob unit-core $core $unitOnly), (New-XunitJob unit-cmdlets $cmdlets $unitOnly) } }
 
+$slowIntegration = { New-CoreIntegrationJob integration '-filter', '/[(tier=soak)&(tier=integration)]' }
+
 # These tests download etcd, so they run outside the lab's network.
 $demonstration = @{ Jobs = { New-XunitJob demonstration $cmdlets '-class', $demoTests } }
 
@@ -141,23 +143,21 @@ $tiers = @{
     Test    = $test + ($obstacle ? @{ demonstration = $demonstration } : @{})
 
     CI      = $test + [ordered] @{
-        integration   = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
-        kubernetes    = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob kubernetes } }
-        salvage       = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob salvage } }
-        kills         = @{ Needs = 'lab'; Jobs = { New-CiJob kills } }
-        procedures    = @{ Needs = 'lab'; Jobs = { New-CiJob procedures } }
-        readme        = @{ Needs = 'lab', 'pester'; Jobs = { New-PesterJob readme '-Readme' } }
+        integration = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob integration $integration } }
+        kubernetes  = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob kubernetes } }
+        salvage     = @{ Needs = 'lab', 'real'; Jobs = { New-CiJob salvage } }
+        kills       = @{ Needs = 'lab'; Jobs = { New-CiJob kills } }
+        procedures  = @{ Needs = 'lab'; Jobs = { New-CiJob procedures } }
 
         # This part also takes any other lab test that is marked [Integration].
-        sequences     = @{
+        sequences   = @{
             Needs = 'lab'
             Jobs  = { New-LabJob sequences ($integration + ($ciClasses.Values | Write-Output | ForEach-Object { '-class-', "*.$_" })) }
         }
-        members       = @{ Needs = 'lab'; Jobs = { New-CiJob members } }
-        demonstration = $demonstration
+        members     = @{ Needs = 'lab'; Jobs = { New-CiJob members } }
 
         # The build checks the code style and runs the analyzers. "dotnet format" would compile everything again to do the same.
-        format        = @{
+        format      = @{
             Needs = 'analyzers'
             Jobs  = { New-Step format ('dotnet', 'format', 'whitespace', $root, '--folder', '--verify-no-changes') }
         }
@@ -166,7 +166,7 @@ $tiers = @{
     Soak    = [ordered] @{}
 
     Approve = [ordered] @{
-        messages = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob messages '-trait-', 'tier=soak' } }
+        messages = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob messages '-trait-', 'tier=soak'; & $slowIntegration } }
         kubeadm  = @{ Needs = 'tools'; Jobs = { New-XunitJob kubeadm $core '-class', '*.RealKubeadmTests' } }
         runbooks = @{ Needs = 'lab', 'tools', 'real', 's3'; Jobs = { New-SoakJob runbooks } }
     }
@@ -204,7 +204,7 @@ if ($Task -eq 'Soak') { $env:ETCDHA_SEQUENCE_MINUTES ??= '20' }
 # These tests download kubeadm, so they run outside the lab's network.
 $tiers.Soak.core = @{ Needs = 'tools'; Jobs = { New-XunitJob core $core '-trait', 'tier=soak', '-trait-', 'tier=integration', '-method-', $everyState } }
 
-$tiers.Soak.integration = @{ Needs = 'lab', 'tools'; Jobs = { New-CoreIntegrationJob integration '-filter', '/[(tier=soak)&(tier=integration)]' } }
+$tiers.Soak.integration = @{ Needs = 'lab', 'tools'; Jobs = $slowIntegration }
 
 # xUnit runs the rows of a theory one after another, which would take longer than a job may run.
 $tiers.Soak.states = @{
@@ -216,8 +216,10 @@ $tiers.Soak.acceptance = @{
     Jobs  = {
         New-PesterJob acceptance-examples '-Examples'
         New-PesterJob acceptance-installed
+        New-PesterJob acceptance-readme '-Readme'
         $isX64 ? (New-PesterJob acceptance-wine '-Wine') : @{ Name = 'acceptance-wine'; Skip = 'Wine needs an x86-64 machine' }
         New-OlderPowerShellJob 7.4
         New-OlderPowerShellJob 7.5
+        & $demonstration.Jobs
     }
 }

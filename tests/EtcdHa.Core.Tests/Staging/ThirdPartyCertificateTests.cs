@@ -9,6 +9,7 @@ namespace EtcdHa.Core.Tests.Staging;
 /// Certificates of other tools from public reports, reproduced with openssl. The import accepts what etcd accepts, and refuses the rest.
 /// </summary>
 [Integration]
+[Soak]
 public sealed partial class ThirdPartyCertificateTests : IDisposable
 {
     private const string CaKeyUsage = "keyUsage=critical,keyCertSign,cRLSign";

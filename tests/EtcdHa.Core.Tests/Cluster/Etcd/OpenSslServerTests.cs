@@ -10,6 +10,7 @@ namespace EtcdHa.Core.Tests.Cluster.Etcd;
 
 /// <summary>The TLS client against <c>openssl s_server</c>. Each server is accepted or refused as Go's client would.</summary>
 [Integration]
+[Soak]
 public sealed class OpenSslServerTests : IAsyncLifetime
 {
     private const string Request = "GET / HTTP/1.0\r\n\r\n";

@@ -11,6 +11,7 @@ namespace EtcdHa.Core.Tests.Features.Install;
 
 /// <summary>Compares an installed test host with its topology, after each test has changed something. No etcd runs on the host.</summary>
 [Integration]
+[Soak]
 public sealed class ClusterComparerTests
 {
     private const string NotRunning = "Process etcd: not running";

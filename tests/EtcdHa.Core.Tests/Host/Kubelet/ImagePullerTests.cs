@@ -7,6 +7,7 @@ namespace EtcdHa.Core.Tests.Host.Kubelet;
 
 /// <summary>Runs the real scripts against fake image tools that log their arguments and store one image.</summary>
 [Integration]
+[Soak]
 public sealed class ImagePullerTests : IDisposable
 {
     private const string Image = "registry.k8s.io/etcd:3.6.8-0";

@@ -11,6 +11,7 @@ namespace EtcdHa.Core.Tests.Transport.Ssh.Jump;
 
 /// <summary>Connects through jump hosts. Each host is a real sshd with its own keys.</summary>
 [Integration]
+[Soak]
 public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixture<SshJumpTests.Chain>, IAsyncLifetime
 {
     private readonly SshNetConnector _connector = new();

@@ -7,6 +7,7 @@ namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
 /// <summary>Logs in to a real sshd with identity files of every type and format, and checks the errors for unusable files.</summary>
 [Integration]
+[Soak]
 public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
     private const string Passphrase = "correct horse";
@@ -45,7 +46,6 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     }
 
     [Theory]
-    [Soak]
     [MemberData(nameof(KeygenFormats))]
     public async Task Every_key_format_of_ssh_keygen_logs_in(string type, string[] options, bool isEncrypted)
     {

@@ -8,6 +8,7 @@ namespace EtcdHa.Core.Tests.Transport.Ssh.Login;
 
 /// <summary>Logins with agents, certificates and passwords, against a real sshd and a real ssh-agent.</summary>
 [Integration]
+[Soak]
 public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 {
     private readonly TestLog _log = new();

@@ -10,6 +10,7 @@ namespace EtcdHa.Core.Tests.Transport.Ssh.SshNet;
 
 /// <summary>The MaxStartups and MaxSessions limits of a real sshd.</summary>
 [Integration]
+[Soak]
 public sealed class SshdLimitTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
