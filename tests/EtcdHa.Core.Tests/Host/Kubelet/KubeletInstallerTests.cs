@@ -10,7 +10,6 @@ namespace EtcdHa.Core.Tests.Host.Kubelet;
 
 /// <summary>Places the kubelet's files on a test host with a fake systemctl and journalctl.</summary>
 [Integration]
-[Soak]
 public sealed class KubeletInstallerTests
 {
     private const string Argument = "--config=" + KubeletOptions.DefaultConfigPath;
