@@ -47,9 +47,10 @@ healthy() {
 
 await_health() { healthy >&2; }
 
+# An export over the old topology would keep its cluster ID, and the members of a known cluster do not bootstrap.
 reset() {
     on_all /usr/lib/etcdha-lab/reset >&2
-    rm -rf etcd-staging
+    rm -rf etcd-staging etcd.yaml
 }
 
 health() { timed etcdctl --endpoints "https://${addresses[0]}:2379" endpoint health --cluster; }
