@@ -16,7 +16,7 @@ internal static class ScenarioRunner
         ("Roll", 2, RunningCluster.RollAsync),
         ("Health", 51, RunningCluster.HealthAsync),
         ("Programs", 1, RunningCluster.ProgramsAsync),
-        ("DeadStatus", 1, DeadHosts.StatusAsync),
+        ("DeadStatus", 3, DeadHosts.StatusAsync),
         ("DeadBackup", 1, DeadHosts.BackupAsync),
         ("DeadRestore", 1, DeadHosts.RestoreAsync),
         ("Fleet", 1, RunningCluster.FleetAsync),
