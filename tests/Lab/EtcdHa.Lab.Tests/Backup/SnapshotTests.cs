@@ -47,8 +47,32 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
 
         Assert.Equal(("infra1", true, snapshot.Keys), (snapshot.Boot?.Member, snapshot.Boot?.HasSameData, snapshot.Boot?.Keys));
         Assert.Equal(before, Hosts[1].Root("pgrep -x etcd; cat /proc/net/tcp | grep -c ' 0A '"));
-        Assert.Equal("", Hosts[1].Root("ls -d /var/lib/etcdha/boot.* 2>/dev/null || :; pgrep -f unix://clients || :"));
+        Assert.Equal("", BootLeftovers(Hosts[1]));
     }
+
+    // podman sometimes exits on a signal without stopping its container. With --sig-proxy=false, it always does.
+    [LabFact]
+    public void A_boot_test_stops_its_etcd_even_if_the_container_tool_does_not_forward_the_signal()
+    {
+        using var folder = new TemporaryFolder();
+        Session.Set("folder", folder.Path);
+        Run<EtcdBackup>("$topology | Backup-EtcdCluster $folder -StagingPath $staging");
+        using IDisposable podman = Hosts[1].Inject("""
+            cat > /usr/local/sbin/podman <<'END'
+            #!/bin/sh
+            [ "$1" != run ] || { shift; set -- run --sig-proxy=false "$@"; }
+            exec /usr/bin/podman "$@"
+            END
+            chmod 0755 /usr/local/sbin/podman
+            """, "rm -f /usr/local/sbin/podman; pkill -f unix://clients || :");
+
+        Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Topology $topology -BootMember infra1 -StagingPath $staging");
+
+        Assert.Equal("", BootLeftovers(Hosts[1]));
+    }
+
+    private static string BootLeftovers(LabHost host)
+        => host.Root("ls -d /var/lib/etcdha/boot.* 2>/dev/null || :; pgrep -af unix://clients || :");
 
     private void RunEtcdctl(string command) => Etcdctl.Run(Hosts[0], Cluster.Topology, $"https://{Hosts[0].Address}:2379", command);
 }
