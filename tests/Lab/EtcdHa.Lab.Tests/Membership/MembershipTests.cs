@@ -200,7 +200,9 @@ public sealed class MembershipTests(OwnClusters clusters)
             hosts[2].Root("/usr/lib/etcdha-lab/reset");
             Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
 
-            LabEnvironment.Lab("cut", hosts[2].Name);
+            // A shutdown closes etcd's connections. After a power cut, the leader's write to the dead host can block for several seconds.
+            // If the member is removed at that moment, etcd serves no request until the write times out (rafthttp/stream.go).
+            LabEnvironment.Lab("off", hosts[2].Name);
             EtcdTopology old = session.Get<EtcdTopology>("topology").Single();
             string elsewhere = $"Repair-EtcdMember -Member infra2 -Address {hosts[3].Address} -SshTarget ubuntu@{hosts[3].Address}";
             EtcdMembershipChange replaced = Change(session, elsewhere);
