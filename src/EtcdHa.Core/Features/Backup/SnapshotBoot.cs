@@ -110,7 +110,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         : > log && chgrp {{Confinement.User}} . snapshot.db && chmod 1770 . && chmod 640 snapshot.db
         {{tools.Functions(_folder)}}
         pid= watcher= tool={{tools.Program}} timeout={{LongTimeout.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
-        {{PosixShell.AtExit($"stop_etcd; rm -rf -- {_folder}")}}
+        {{PosixShell.AtExit($"kill $pid $watcher 2>/dev/null || :; wait; stop_containers .; rm -rf -- {_folder}")}}
         {{ShellScript.Load("boot-snapshot.sh")}}
         """).ReplaceLineEndings("\n");
 

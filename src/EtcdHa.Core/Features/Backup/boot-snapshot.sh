@@ -1,33 +1,11 @@
 # shellcheck shell=sh disable=SC2154
 # Restores snapshot.db in the current directory, starts a private etcd with it, and prints its version, hash and number of keys.
-# Needs EtcdTools.Functions, $tool, $timeout (seconds) and $skip_hash_check (empty or 1). The exit trap calls stop_etcd.
+# Needs EtcdTools.Functions, $tool, $timeout (seconds) and $skip_hash_check (empty or 1). Sets $pid and $watcher for the exit trap.
 # SnapshotBoot.cs reads the output.
-
-# Sets $contained to the IDs of the containers' processes. They are children of the container runtime, not of this shell.
-# shellcheck disable=SC3013
-find_contained() {
-    contained=
-    for process in /proc/[0-9]*; do
-        [ ! "$process/root/work" -ef . ] || contained="$contained ${process##*/}"
-    done
-}
-
-# podman can exit on a signal and leave its container running.
-# shellcheck disable=SC2086
-stop_etcd() {
-    kill $pid $watcher 2>/dev/null || :
-    wait
-    for _ in 1 2 3 4 5 6 7 8 9 10; do
-        find_contained
-        [ -n "$contained" ] || break
-        kill -KILL $contained 2>/dev/null || :
-        sleep 0.5
-    done
-}
 
 # The containers must not take the disk or the memory from the member on this host, and they do not inherit this shell's priority.
 lower_priority() {
-    find_contained
+    find_contained .
     for process in $contained; do
         echo 1000 > "/proc/$process/oom_score_adj"
         for task in "/proc/$process"/task/*; do set -- "$@" "${task##*/}"; done
@@ -38,6 +16,7 @@ lower_priority() {
     left=$((timeout * 2))
     while [ "$left" -gt 0 ] && [ -f snapshot.db ]; do lower_priority || :; left=$((left - 1)); sleep 0.5; done
 ) >/dev/null 2>&1 3<&- &
+# shellcheck disable=SC2034
 watcher=$!
 
 clients=unix://clients:0

@@ -116,6 +116,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             "restore the snapshot",
             $$"""
             {{tool.Functions(RestoreRecord.Folder(Topology))}}rm -rf -- "$folder/making"
+            {{PosixShell.AtExit("stop_containers \"$folder\"")}}
             run {{PosixShell.Join(words)}} >&2
             find "$folder/making" -exec sync -- {} +
             mv -T -- "$folder/making" "$folder/data"

@@ -2,6 +2,7 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
@@ -16,12 +17,13 @@ internal static class OfflineDefragmentation
     /// away. The script puts the manifest back even if it fails. The database file keeps its owner.
     /// </summary>
     /// <remarks>
-    /// The output is captured. Otherwise a lost connection would end the container's client, and etcd could start while the container is
-    /// still writing.
+    /// etcd must not start while the container is still writing, so a failed script first stops the container. The output is captured,
+    /// because a lost connection would otherwise end the container's client.
     /// </remarks>
     public static string Run(EtcdTools tools, string data) => "back_at_end\n" + tools.Functions(data) + $$"""
         db=$folder/member/snap/db
         owner=$(stat -c %u:%g -- "$db")
+        {{PosixShell.AtExit("stop_containers \"$folder\"; chown -- \"$owner\" \"$db\" || :; back")}}
         tool_output=$(run {{tools.Program}} defrag --data-dir /work 2>&1) || { printf '%s\n' "$tool_output" >&2; exit 1; }
         chown -- "$owner" "$db"
 

@@ -69,9 +69,9 @@ internal sealed record EtcdTools(string Image, string Command)
     }
 
     /// <summary>
-    /// Returns shell code that defines two functions. <c>run PROGRAM …</c> runs a program in the given folder of the host, which is
+    /// Returns shell code that defines these functions. <c>run PROGRAM …</c> runs a program in the given folder of the host, which is
     /// mounted at <c>$work</c>. <c>serve SECONDS PROGRAM … &amp;</c> starts one in the background, until the time is over or <c>$!</c>
-    /// gets a signal.
+    /// gets a signal. <c>stop_containers FOLDER</c> kills the programs that are left; call it in the exit trap if they write to the folder.
     /// </summary>
     public string Functions(string folder) => $$"""
         {{(IsOnHost ? Confinement.Definition : "")}}folder={{PosixShell.Quote(folder)}}
@@ -80,6 +80,7 @@ internal sealed record EtcdTools(string Image, string Command)
         container=etcdha-{{RandomNumberGenerator.GetHexString(12, lowercase: true)}}
         run() { {{Command}} "$@"; }
         serve() { container=$container-server seconds=$1; shift; exec timeout -k 10 "$seconds" {{Command}} "$@"; }
+        {{ShellScript.Load("containers.sh")}}
 
         """.ReplaceLineEndings("\n");
 

@@ -1,4 +1,5 @@
 using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
 
 namespace EtcdHa.Lab.Tests;
 
@@ -26,6 +27,21 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
         Control("del /large");
         Assert.Equal(3, rows.Count);
         Assert.All(rows, row => Assert.True(row is { Status: EtcdChange.Updated, FreePercent: > 45 }, $"{row.Member}: {row.FreePercent}"));
+    }
+
+    [LabFact]
+    public void A_failed_offline_defragmentation_stops_its_container_and_starts_etcd_again()
+    {
+        using IDisposable podman = Faults.OrphanedContainer(Hosts[1], "*'defrag --data-dir'*");
+
+        ScriptResult result = Session.Run(
+            $"$topology | Optimize-EtcdDatabase -Offline -Member {Hosts[1].Name} -MinimumFree 0 -MinimumFreePercent 0 "
+            + "-StagingPath $staging -Confirm:$false",
+            ScriptTimeout);
+
+        Assert.NotEmpty(result.Errors);
+        Hosts[1].Settle();
+        Assert.Equal("false", Hosts[1].Root("podman inspect --format '{{.State.Running}}' orphan"));
     }
 
     [LabFact]

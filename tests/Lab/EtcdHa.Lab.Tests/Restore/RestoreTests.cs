@@ -15,6 +15,23 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
     private readonly IReadOnlyList<LabHost> _hosts = LabEnvironment.IsUp ? LabEnvironment.Hosts() : [];
 
     [LabFact]
+    public void A_failed_restore_stops_its_container_and_can_be_repeated()
+    {
+        EtcdTopology topology = InstallCluster();
+        Etcdctl(topology, "put kept survivor");
+        Wipe(_hosts[1]);
+        Wipe(_hosts[2]);
+        using (Faults.OrphanedContainer(_hosts[0], "*'snapshot restore /work'*"))
+        {
+            Assert.NotEmpty(Run("-FromMember infra0", "infra0,infra1,infra2").Errors);
+            Assert.Equal("false", _hosts[0].Root("podman inspect --format '{{.State.Running}}' orphan"));
+        }
+
+        EtcdClusterRestore restored = Assert.Single(Restore("-FromMember infra0").As<EtcdClusterRestore>());
+        Assert.Equal("survivor", Etcdctl(restored.Topology, "get kept --print-value-only"));
+    }
+
+    [LabFact]
     public void A_cluster_is_restored_from_the_survivor_only_after_its_quorum_is_permanently_lost()
     {
         EtcdTopology topology = InstallCluster();
