@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# The processes of a container are children of the container runtime, not of this shell. They are found by the folder that they see as /work.
+# A container's processes are children of the runtime, not of this shell. They are found by the folder that they see as /work.
 
 # find_contained FOLDER sets $contained to their IDs. The host's own processes never count, even if the host's /work is that folder.
 # shellcheck disable=SC3013
