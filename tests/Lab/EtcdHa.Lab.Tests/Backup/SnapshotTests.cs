@@ -57,14 +57,9 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
         using var folder = new TemporaryFolder();
         Session.Set("folder", folder.Path);
         Run<EtcdBackup>("$topology | Backup-EtcdCluster $folder -StagingPath $staging");
-        using IDisposable podman = Hosts[1].Inject("""
-            cat > /usr/local/sbin/podman <<'END'
-            #!/bin/sh
+        using IDisposable podman = Faults.WrappedProgram(Hosts[1], "podman", """
             [ "$1" != run ] || { shift; set -- run --sig-proxy=false "$@"; }
-            exec /usr/bin/podman "$@"
-            END
-            chmod 0755 /usr/local/sbin/podman
-            """, "rm -f /usr/local/sbin/podman; pkill -f unix://clients || :");
+            """, "pkill -f unix://clients || :");
 
         Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Topology $topology -BootMember infra1 -StagingPath $staging");
 

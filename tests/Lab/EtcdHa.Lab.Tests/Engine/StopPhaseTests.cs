@@ -150,12 +150,6 @@ public sealed class StopPhaseTests(LabCluster cluster) : StopTest(cluster)
         $"cat /run/lab-{file} > /etc/kubernetes/pki/etcd/{file}; rm -f /run/lab-{file}");
 
     // Wraps a program on the host, so that it sleeps first if its arguments match.
-    private IDisposable Slow(string program, string arguments, int seconds) => Host.Inject($$"""
-        cat > /usr/local/sbin/{{program}} <<'END'
-        #!/bin/sh
-        case $* in {{arguments}}) sleep {{seconds}} ;; esac
-        exec /usr/bin/{{program}} "$@"
-        END
-        chmod 0755 /usr/local/sbin/{{program}}
-        """, $"rm -f /usr/local/sbin/{program}; pkill -f '^sleep {seconds}' || :");
+    private IDisposable Slow(string program, string arguments, int seconds) => Faults.WrappedProgram(
+        Host, program, $"case $* in {arguments}) sleep {seconds} ;; esac", $"pkill -f '^sleep {seconds}' || :");
 }

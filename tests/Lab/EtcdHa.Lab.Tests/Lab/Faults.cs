@@ -53,20 +53,27 @@ internal static class Faults
     public static IDisposable MountNoExec(LabHost host, string folder) => host.Inject(
         $"mkdir -p {folder}; mount --bind {folder} {folder}; mount -o remount,bind,noexec {folder}", $"umount --lazy {folder}");
 
+    /// <summary>Runs a shell script before each call of a program in /usr/bin. The script may change the arguments, or exit.</summary>
+    /// <remarks>The cleanup is a shell command that runs after the wrapper has been removed.</remarks>
+    public static IDisposable WrappedProgram(LabHost host, string program, string script, string cleanup) => host.Inject($$"""
+        cat > /usr/local/sbin/{{program}} <<'END'
+        #!/bin/sh
+        {{script}}
+        exec /usr/bin/{{program}} "$@"
+        END
+        chmod 0755 /usr/local/sbin/{{program}}
+        """, $"rm -f /usr/local/sbin/{program}; {cleanup}");
+
     /// <summary>
     /// If podman's arguments match a shell pattern, it fails and leaves a container running, as it sometimes does on a signal. The
     /// container has the requested mount, and the name "orphan".
     /// </summary>
-    public static IDisposable OrphanedContainer(LabHost host, string pattern) => host.Inject($$"""
-        cat > /usr/local/sbin/podman <<'END'
-        #!/bin/sh
+    public static IDisposable OrphanedContainer(LabHost host, string pattern) => WrappedProgram(host, "podman", $$"""
         case $* in {{pattern}}) ;; *) exec /usr/bin/podman "$@" ;; esac
         for word; do case $word in *:/work) volume=$word ;; */etcd:*) image=$word ;; esac; done
         /usr/bin/podman run -d --name orphan --network none --volume "$volume" "$image" etcdctl --command-timeout=10m get key >/dev/null
         exit 1
-        END
-        chmod 0755 /usr/local/sbin/podman
-        """, "rm -f /usr/local/sbin/podman; podman rm --force --time 0 --ignore orphan >/dev/null");
+        """, "podman rm --force --time 0 --ignore orphan >/dev/null");
 
     /// <summary>Starts a second etcd with its own ports and data. The image tag is one such as 3.5.16-0.</summary>
     public static IDisposable SecondEtcd(LabHost host, string imageTag) => host.Inject(
