@@ -6750,7 +6750,7 @@
       <maml:para>A cluster of n voting members needs n / 2 + 1 healthy voting members for quorum.</maml:para>
       <maml:para>The State property has one of five values. Ok means that all members are healthy, even if there is only one, and no check failed or found a problem. Degraded means that the cluster tolerates the failure of a member, but has a problem. AtRisk means that one more member failure would stop the cluster, or that a problem is critical. NoQuorum means that the cluster has lost quorum. Unknown means that the state could not be determined, or that the members' addresses belong to a different cluster.</maml:para>
       <maml:para>Through etcd, the cmdlet checks the quorum, each member's health and lag, the alarms, the database quota, and whether all members have the same data. Over SSH, it checks each host's free disk space, data files, certificates and keys, kubelet, dangerous etcd flags and unfinished operations, and whether the followers can reach each other. It also checks the scheduled backups, and reads the last 15 minutes of etcd's log for slow writes, elections, restarts and certificate errors. A check that was skipped or has failed is listed with the reason.</maml:para>
-      <maml:para>The cmdlet checks that Kubernetes can use the cluster. On each control plane host, it sends read-only requests with kubectl, and compares the API server's cache with etcd. After a bad answer, it names the first broken link: the process, --etcd-servers, the connection or a certificate. It checks the hosts under controlPlane in the topology, and those that etcd's data names if their host keys are already known. With an empty controlPlane list, it ignores the hosts that the data names.</maml:para>
+      <maml:para>The cmdlet checks that Kubernetes can use the cluster. On each control plane host, it sends read-only requests with kubectl, and compares the API server's cache with etcd. After a bad answer, it names the first broken link: the process, --etcd-servers, the connection or a certificate. It logs in only to the members' hosts and to the hosts under controlPlane in the topology. It shows the addresses of other API servers that etcd's data names, with the command that lists them. If Kubernetes has used the cluster and no API server does now, the state is not Ok, unless the controlPlane list is empty.</maml:para>
       <maml:para>With -Detailed, the cmdlet also compares each host's files with the topology, determines the pending changes, and compares the kubelet versions and image digests of the hosts. Its view also has everything that the default view only counts. Pipe that result to Export-EtcdStatus -Format Html for a report.</maml:para>
       <maml:para>The Findings property has the results. Each finding has a stable Id, a Severity, the Evidence, a Runbook and its Actions. An action is for now, for later, or blocked. A blocked action has its Blocker instead of a command. The NextSteps property lists the actions that can run: use the first one whose Condition is true, and then run the cmdlet again.</maml:para>
       <maml:para>The Copies property lists every copy of the data: the members' databases, other etcd data on their hosts, scheduled backups, undo snapshots, and the files in -BackupPath. Each copy has an Action that uses it, or the Reason why it cannot be used.</maml:para>
@@ -10437,7 +10437,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same SSH user, port and settings as the host that you specified.</maml:para>
+      <maml:para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same SSH user, port and settings as the host that you specified. This is the only cmdlet that logs in to hosts that you have not listed or named. It asks before it sends them a password.</maml:para>
       <maml:para>If etcd does not answer, or knows only itself, the cmdlet looks for its peers: in the host's flags and data files, among the hosts that connect to the peer port, and through the control plane endpoint. It asks them for the member list. If it finds no proof of the list, it warns, and the topology has memberListGuessed. Get-EtcdCluster then shows the next steps.</maml:para>
       <maml:para>You can also specify a control plane host of an external cluster. The cmdlet then follows the API server's --etcd-servers.</maml:para>
       <maml:para>The cluster may be broken. If a manifest is invalid, is missing or cannot be represented, the cmdlet assumes the member's settings. Unless another member's settings can replace them, the member gets unknownSettings in the topology. That blocks only the commands that would write its manifest from the topology.</maml:para>
@@ -10453,6 +10453,7 @@
       <maml:para>A first import has only the word of the hosts. Start it at a host that you trust. It lists the settings that run code or grant a name. See about_EtcdHa_BreakIn.</maml:para>
       <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster, even if that cluster has the same member names. It keeps a member that the member list lacks, unless the cluster has removed it.</maml:para>
       <maml:para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</maml:para>
+      <maml:para>With -AddControlPlane, the cmdlet only adds hosts to controlPlane in the topology. It contacts no host, and issues no certificate.</maml:para>
       <maml:para>See about_EtcdHa_TakeOverCluster.</maml:para>
     </maml:description>
     <command:syntax>
@@ -10528,6 +10529,149 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SharePassword</maml:name>
+          <maml:description>
+            <maml:para>Sends the SSH password and the sudo password to the hosts that the cmdlet discovers, without asking. A compromised host can name any address, so prefer a topology that lists all hosts in a scheduled job.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>KeyPassphrase</maml:name>
+          <maml:description>
+            <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of hosts of each cluster to inspect in parallel.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>16</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ClusterThrottleLimit</maml:name>
+          <maml:description>
+            <maml:para>The maximum number of clusters to process in parallel if you pipe in several clusters. Results keep the order of the pipeline.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
+          <dev:type>
+            <maml:name>Int32</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>10</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="wi">
+          <maml:name>WhatIf</maml:name>
+          <maml:description>
+            <maml:para>Shows what the cmdlet would do. Nothing is changed.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="cf">
+          <maml:name>Confirm</maml:name>
+          <maml:description>
+            <maml:para>Prompts for confirmation before the cmdlet changes anything.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Import-EtcdCluster</maml:name>
+        <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
+          <maml:name>Topology</maml:name>
+          <maml:description>
+            <maml:para>The cluster's topology, or the path of its topology file. The cmdlet uses the topology's SSH settings to reach the hosts. Use this parameter to re-create a missing staging folder, or together with -Refresh to update an outdated staging folder.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdTopology</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>AddControlPlane</maml:name>
+          <maml:description>
+            <maml:para>The hosts to add to controlPlane in the topology, as [user@]host[:port] or objects from New-EtcdSshTarget. Later commands log in to them with your passwords, and a renewal gives them a client certificate. So add only hosts that you know to run your API servers.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
+          <dev:type>
+            <maml:name>EtcdSshTarget[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>StagingPath</maml:name>
+          <maml:description>
+            <maml:para>The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
+          <dev:type>
+            <maml:name>String</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>etcd-staging</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>Credential</maml:name>
+          <maml:description>
+            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
+          <dev:type>
+            <maml:name>PSCredential</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SudoPassword</maml:name>
+          <maml:description>
+            <maml:para>The password for sudo. The default is the password of -Credential.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="false">SecureString</command:parameterValue>
+          <dev:type>
+            <maml:name>SecureString</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SharePassword</maml:name>
+          <maml:description>
+            <maml:para>Sends the SSH password and the sudo password to the hosts that the cmdlet discovers, without asking. A compromised host can name any address, so prefer a topology that lists all hosts in a scheduled job.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPassphrase</maml:name>
@@ -10672,6 +10816,17 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>None</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SharePassword</maml:name>
+          <maml:description>
+            <maml:para>Sends the SSH password and the sudo password to the hosts that the cmdlet discovers, without asking. A compromised host can name any address, so prefer a topology that lists all hosts in a scheduled job.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPassphrase</maml:name>
@@ -10839,6 +10994,17 @@
           <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>SharePassword</maml:name>
+          <maml:description>
+            <maml:para>Sends the SSH password and the sudo password to the hosts that the cmdlet discovers, without asking. A compromised host can name any address, so prefer a topology that lists all hosts in a scheduled job.</maml:para>
+          </maml:description>
+          <dev:type>
+            <maml:name>SwitchParameter</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>False</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPassphrase</maml:name>
           <maml:description>
             <maml:para>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</maml:para>
@@ -10934,6 +11100,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>False</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>AddControlPlane</maml:name>
+        <maml:description>
+          <maml:para>The hosts to add to controlPlane in the topology, as [user@]host[:port] or objects from New-EtcdSshTarget. Later commands log in to them with your passwords, and a renewal gives them a client certificate. So add only hosts that you know to run your API servers.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
+        <dev:type>
+          <maml:name>EtcdSshTarget[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SourceCluster</maml:name>
@@ -11042,6 +11220,18 @@
           <maml:uri />
         </dev:type>
         <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
+      <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>SharePassword</maml:name>
+        <maml:description>
+          <maml:para>Sends the SSH password and the sudo password to the hosts that the cmdlet discovers, without asking. A compromised host can name any address, so prefer a topology that lists all hosts in a scheduled job.</maml:para>
+        </maml:description>
+        <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
+        <dev:type>
+          <maml:name>SwitchParameter</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>False</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeyPassphrase</maml:name>
@@ -11157,6 +11347,14 @@
         <dev:code>Import-EtcdCluster ./etcd.yaml -Refresh</dev:code>
         <dev:remarks>
           <maml:para>Updates etcd.yaml and the etcd-staging folder in the same directory. After a CA rotation, add -IncludeCaKey to copy the new CA key.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 4: List the control plane hosts ----------</maml:title>
+        <dev:code>Import-EtcdCluster ./etcd.yaml -AddControlPlane 10.0.0.10, 10.0.0.11</dev:code>
+        <dev:remarks>
+          <maml:para>Adds two hosts to controlPlane in etcd.yaml. Get-EtcdCluster then logs in to them, and checks their API servers.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>

@@ -240,11 +240,11 @@ internal sealed class ClusterFactsReader(
                 ? _hostReader.ExplainAsync(host, cancellationToken)
                 : Task.FromResult(host)));
         Task<FoundCauses> causes = parts.HasFlag(FactParts.Causes)
-            ? new CauseReader(facts, hosts, clock).ReadAsync(Limits.Member, cancellationToken)
+            ? new CauseReader(facts, hosts, clock).ReadAsync(cancellationToken)
             : Task.FromResult(FoundCauses.None);
-        PeerLink[] links = parts.HasFlag(FactParts.Peers) && StatusClient is { } client
-            ? await new PeerChecks(facts, client, Limits.Member * 0.6).LinksAsync(cancellationToken)
-            : [];
+        PeerChecks? peers = parts.HasFlag(FactParts.Peers) && StatusClient is { } client ? new(facts, client, Limits.Member * 0.6) : null;
+        Task<string[]> listening = peers?.ListeningUnlistedAsync(cancellationToken) ?? Task.FromResult<string[]>([]);
+        PeerLink[] links = peers is null ? [] : await peers.LinksAsync(cancellationToken);
         EtcdMember[] awaiting = parts.HasFlag(FactParts.Peers) ? AwaitingFirstQuorum(facts) : [];
 
         return facts with
@@ -252,6 +252,7 @@ internal sealed class ClusterFactsReader(
             Hosts = [.. (await explained).Select(h => awaiting.Contains(h.Member) ? h with { IsAwaitingFirstQuorum = true } : h)],
             Comparison = await comparison,
             Links = links,
+            ListeningUnlisted = await listening,
             Causes = await causes,
         };
     }
@@ -343,7 +344,7 @@ internal sealed class ClusterFactsReader(
             CaKeyPath = folder.CaKeyPath,
             HasCaKey = File.Exists(folder.CaKeyPath),
             IsRotatingCa = new StagedRotation(folder).CurrentPhase is not null,
-            Ca = StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
+            Ca = StagedMember.ReadCa(folder),
             Leaves = (from member in topology.Members
                       from name in KubeadmCertificates.LeafNames
                       let certificate = StagedMember.ReadCertificate(folder, folder.CertificatePath(StagedAs(member), name))
@@ -365,46 +366,23 @@ internal sealed class ClusterFactsReader(
     }
 
     // Finds running members that an outdated topology lacks. Without a quorum, the member list comes from files on the hosts. These may
-    // still list a member that was replaced, so a member counts only if its host responds.
+    // still list a member that was replaced, so a member counts only if its etcd answers. OldPeers has the ones that are silent.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
-        string?[] found = await Task.WhenAll(
-            facts.Members.SelectMany(host => host.KnownMembers.Take(ClaimedHost.MaxPerHost)).DistinctBy(known => known.PeerUrl)
-                .Select(DescribeIfUnlistedAsync));
+        var named = from host in facts.Members
+                    from known in host.KnownMembers.Take(MostHosts.MaxAddresses)
+                    let address = MemberUrl.Parse(known.PeerUrl)?.Host
+                    where address is not null && !topology.HasMemberAt(address)
+                    select (Witness: host.Member, Address: address, Description: $"{known.Name} at {known.PeerUrl}");
+        string?[] found = await Task.WhenAll(named.DistinctBy(peer => peer.Address).Select(
+            async peer => await AnswersAsync(peer.Address, peer.Witness) ? peer.Description : null));
         return [.. found.OfType<string>()];
 
-        async Task<string?> DescribeIfUnlistedAsync((string Name, string PeerUrl) known)
+        async Task<bool> AnswersAsync(string address, EtcdMember witness)
         {
-            if (MemberUrl.Parse(known.PeerUrl)?.Host is not { } address || topology.HasMemberAt(address))
-            {
-                return null;
-            }
-
-            return await IsAliveAsync(ClaimedHost.At(address, topology)) ? $"{known.Name} at {known.PeerUrl}" : null;
-        }
-
-        // Checks whether a host responds and still belongs to this cluster. SSH comes first, because it works even if etcd is stopped. If
-        // it fails, for example on an unknown host key, etcd's API is tried.
-        async Task<bool> IsAliveAsync(EtcdMember member)
-        {
-            HostEtcd? host = await hosts.QueryIfReachableAsync(member, HostEtcd.Query(topology, member), cancellationToken);
-            await hosts.CloseAsync(member);
-            if (host is not null)
-            {
-                return host.DataIds is { } ids && EtcdIds.Hex(ids.ClusterId) == facts.ClusterId;
-            }
-
-            try
-            {
-                // The client certificate is selected by member name, and none is staged for an unlisted member. So borrow the first
-                // member's name.
-                EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
-                return (await etcd.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
-            }
-            catch (EtcdCertificateException)
-            {
-                return false;
-            }
+            // The name selects the staged client certificate, and the SSH target is the start of a tunnel.
+            EtcdMember peer = new(topology.Members[0].Name, address) { SshTarget = witness.SshTargetOrDefault() };
+            return (await etcd.CheckAsync(topology with { Members = [peer] }, cancellationToken))[0].ClusterId == facts.ClusterId;
         }
     }
 

@@ -186,7 +186,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         }
         catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && hosts is not null)
         {
-            return await HostCredentials.RequireAsync(hosts, topology, e, cancellationToken);
+            return await HostCredentials.RequireAsync(hosts, topology, StagedMember.ReadCa(new(stagingPath)), e, cancellationToken);
         }
     }
 }

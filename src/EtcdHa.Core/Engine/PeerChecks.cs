@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Engine;
 
@@ -28,11 +29,37 @@ internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient etcd, Tim
                 _ => null,
             };
 
-        async Task<bool?> ReachesAsync(EtcdMember from, EtcdMember to)
+        Task<bool?> ReachesAsync(EtcdMember from, EtcdMember to) => CanReachAsync(facts.Topology, from, to, cancellationToken);
+    }
+
+    /// <inheritdoc cref="ClusterFacts.ListeningUnlisted"/>
+    public async Task<string[]> ListeningUnlistedAsync(CancellationToken cancellationToken)
+    {
+        if (facts.OwnHosts.FirstOrDefault(host => facts.IsHealthy(host.Member))?.Member is not { } from)
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(timeout);
-            return await FactLimits.OrAsync(etcd.CanReachPeerAsync(facts.Topology, from, to, limit.Token), _ => null);
+            return [];
         }
+
+        IEnumerable<EtcdQuorumMember> joining = facts.Quorum.Members.Where(entry => entry is { Member: null, HasStarted: false });
+        string?[] ids = await Task.WhenAll(joining.Take(MostHosts.MaxAddresses).Select(IdIfListeningAsync));
+        return [.. ids.OfType<string>()];
+
+        async Task<string?> IdIfListeningAsync(EtcdQuorumMember entry)
+        {
+            if (entry.PeerUrls.Select(MemberUrl.Parse).FirstOrDefault() is not { IsLocal: false } url)
+            {
+                return null;
+            }
+
+            EtcdMember peer = new(url.Host, url.Host) { PeerPort = url.Port };
+            return await CanReachAsync(facts.Topology with { ExtraArgs = [] }, from, peer, cancellationToken) == true ? entry.Id : null;
+        }
+    }
+
+    private async Task<bool?> CanReachAsync(EtcdTopology topology, EtcdMember from, EtcdMember to, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout);
+        return await FactLimits.OrAsync(etcd.CanReachPeerAsync(topology, from, to, limit.Token), _ => null);
     }
 }

@@ -319,7 +319,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         StagingPath = folder.Path,
         Path = folder.CertificatesFolder(member),
         Certificates = certificates,
-        Issuer = StagedMember.ReadCertificate(folder, folder.CaCertificatePath)?.Document?.CommonName ?? "",
+        Issuer = StagedMember.ReadCa(folder)?.Document?.CommonName ?? "",
         Status = StatusOf(certificates, caCopy),
     };
 

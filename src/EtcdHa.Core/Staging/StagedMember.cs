@@ -141,6 +141,9 @@ internal static class StagedMember
     public static PlacedCertificate? ReadCertificate(StagingFolder folder, string path)
         => folder.Files.ReadText(path) is { } pem ? new(pem, File.GetLastWriteTimeUtc(path)) : null;
 
+    /// <summary>Returns null if the folder has no CA.</summary>
+    public static PlacedCertificate? ReadCa(StagingFolder folder) => ReadCertificate(folder, folder.CaCertificatePath);
+
     private static string[] OptionalFiles(StagingFolder folder, EtcdMember member)
         => [.. folder.UnusedCertificates(member).SelectMany(name => new[] { name + ".crt", name + ".key" })];
 

@@ -84,7 +84,7 @@ internal static class TopologyStore
         }
 
         var folder = new StagingFolder(stagingPath);
-        uid ??= ClusterUid.Derive(id, StagedMember.ReadCertificate(folder, folder.CaCertificatePath)?.Document?.Sha256);
+        uid ??= ClusterUid.Derive(id, StagedMember.ReadCa(folder)?.Document?.Sha256);
         return RecordIdentity(topology, stagingPath, id, uid, warn);
     }
 

@@ -27,6 +27,15 @@ public sealed class CallerTests
         Assert.Equal(["RemoteShell"], callers);
     }
 
+    [Fact]
+    public void Only_the_classes_that_wrap_it_in_ListedHosts_create_the_connector_that_logs_in()
+    {
+        IType[] types = [.. CompiledCode.TypesIn("EtcdHa")];
+
+        Assert.Equal(["SshParameters"], types.Callers(m => m.DeclaringType.Name == "SshNetConnector" && m.BareName() == ".ctor"));
+        Assert.Equal(["Fleet", "SshParameters"], types.Callers(method => method.BareName() == "Opener"));
+    }
+
     // Unlike TypedDecisionTests, this rule does not depend on the names of variables, so it also finds a search in etcd's log.
     [Fact]
     public void In_the_diagnosis_and_the_guards_only_AccessFindings_searches_in_a_string()

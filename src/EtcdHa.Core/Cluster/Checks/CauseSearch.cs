@@ -21,7 +21,10 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
 
     private readonly ConcurrentDictionary<string, string> _failures = new(StringComparer.Ordinal);
 
-    /// <param name="suspects">The members that are not healthy. A member that is joining need not be in the topology.</param>
+    /// <summary>The members that have been added, but do not vote yet. The others' firewalls may not know their addresses.</summary>
+    public IReadOnlyList<EtcdMember> Joining { get; init; } = [];
+
+    /// <param name="suspects">The members that are not healthy.</param>
     /// <param name="others">The other members whose hosts are known to answer.</param>
     public async Task<FoundCauses> RunAsync(
         IReadOnlyList<EtcdMember> suspects, IReadOnlyList<EtcdMember> others, CancellationToken cancellationToken)
@@ -71,8 +74,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             DateTimeOffset sent = clock.GetUtcNow();
-            EtcdTopology own = topology.Members.Contains(member) ? topology : topology with { Members = [.. topology.Members, member] };
-            var subject = new CheckSubject(own, member, session.HostName, NoFiles, new(), sent);
+            var subject = new CheckSubject(topology, member, session.HostName, NoFiles, new(), sent);
             bool isSuspect = suspects.Contains(member);
             HostQuery[] zone = suspects.Count > 0 ? [HostFirewall.ZoneQuery(member)] : [];
             HostAnswer answer = await session.QueryAsync(
@@ -153,13 +155,13 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         Link[] failed =
         [
             .. links.Where(link => link.Result.Severity == EtcdCheckSeverity.Error
-                && (link.IsPeerPort || (link.To.IsSuspect && link.To.Symptoms.IsRunning) || !topology.Members.Contains(link.From.Member))),
+                && (link.IsPeerPort || (link.To.IsSuspect && link.To.Symptoms.IsRunning) || Joining.Contains(link.From.Member))),
         ];
 
         // Healthy members have shown that their ports are open. If all failures involve one other member, the fault is that member's.
         CauseChecks[] common = [.. failed.Select(l => l.From).Distinct().Where(host => failed.All(l => l.From == host || l.To == host))];
         CauseChecks? isolated = common is [{ IsSuspect: true } only] && failed.DistinctBy(link => link.To).Count() > 1
-            && topology.Members.Contains(only.Member) ? only : null;
+            && !Joining.Contains(only.Member) ? only : null;
         return failed.GroupBy(link => isolated ?? link.To).OrderBy(blocked => blocked.Key.Member.Name)
             .Select(blocked => OfBlocked(blocked.Key, [.. blocked], links));
     }

@@ -40,7 +40,7 @@ internal sealed record FoundCauses(IReadOnlyList<HostCause> Causes, IReadOnlyLis
 {
     public static FoundCauses None { get; } = new([], []);
 
-    /// <summary>Why the host of a member outside the topology could not be inspected, by its address.</summary>
+    /// <summary>Why a host could not be inspected, by its address.</summary>
     public IReadOnlyDictionary<string, string> Failures { get; init; } = new Dictionary<string, string>();
 
     public Examination? Of(EtcdMember member) => Examinations.FirstOrDefault(examined => examined.Member.Name == member.Name);

@@ -23,16 +23,21 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     private EtcdFindingSeverity Severity => IsInUse(facts) ? Warning : Critical;
 
-    public static IEnumerable<Finding> Of(ClusterFacts facts) =>
-    [
-        .. facts.ControlPlane.Where(host => host is { ApiServer: not null, Failure: null })
-            .SelectMany(host => new ApiServerFindings(facts, host, host.ApiServer!).OfHost()),
-        .. OfUnchecked(facts),
-    ];
+    public static IEnumerable<Finding> Of(ClusterFacts facts)
+    {
+        Finding[] ofHosts =
+        [
+            .. facts.ControlPlane.Where(host => host is { ApiServer: not null, Failure: null })
+                .SelectMany(host => new ApiServerFindings(facts, host, host.ApiServer!).OfHost()),
+        ];
+        bool hasFault = ofHosts.Any(finding => finding.Severity >= Warning || finding.Id == CheckFailed)
+            || facts.ControlPlane.Any(host => host.Failure is not null || host.Stopped.Contains(StoppedControlPlane.ForExternalRestore));
+        return [.. ofHosts, .. OfUnchecked(facts, hasFault)];
+    }
 
     /// <summary>Returns one text for each API server, such as <c>infra0: ready</c>.</summary>
     public static IEnumerable<string> States(ClusterFacts facts) =>
-        from host in facts.OwnControlPlane
+        from host in facts.ControlPlane
         where host.ApiServer?.Exists == true
         select $"{host.Host}: " + host.Answers switch
         {
@@ -52,7 +57,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     public static IEnumerable<Finding> OfUnreadable(ClusterFacts facts)
     {
-        if (Listing(facts.OwnControlPlane) is not { Objects: { UnlistableTypes: [_, ..] } objects } host)
+        if (Listing(facts.ControlPlane) is not { Objects: { UnlistableTypes: [_, ..] } objects } host)
         {
             yield break;
         }
@@ -89,31 +94,48 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     }
 
     // A missing lease is no verdict: the data may be a copy, and an API server can be configured to keep no lease.
-    private static IEnumerable<Finding> OfUnchecked(ClusterFacts facts)
+    private static IEnumerable<Finding> OfUnchecked(ClusterFacts facts, bool hasFault)
     {
         if (facts.KubernetesError is { } error && !AccessFindings.IsAuthError(error))
         {
             yield return new(CheckFailed, NotChecked, null, $"the API servers' leases were not read: {error}");
         }
 
-        ControlPlaneCheck[] missed = [.. facts.ControlPlane.Where(host => host is { IsClaimed: true, Failure: not null })];
-        string reasons = string.Join("; ", missed.Select(host => $"{host.Host}: {host.Failure}"));
-        bool isExplained = IsInUse(facts) || facts.Topology.HasNoControlPlane()
-            || facts.ControlPlane.Any(host => !host.IsClaimed || host.Answers?.Works == false || missed is []);
-        if (facts.Kubernetes is { HasData: true } && !isExplained)
+        IReadOnlyList<string> unlisted = facts.UnlistedApiServers;
+        string claim = $"etcd's data names {(unlisted.Count == 1 ? "an API server" : "API servers")} at {string.Join(", ", unlisted)} "
+            + "(unverified), which the topology does not list";
+        Proposal list = AddControlPlane(unlisted);
+        bool isUnused = facts.Kubernetes is { HasData: true } && !IsInUse(facts) && !facts.Topology.HasNoControlPlane();
+        if (isUnused && !hasFault)
         {
+            const string NoLease = "Kubernetes has used this etcd, but no API server has written its lease in the last 15 seconds";
             yield return new(
-                CheckFailed, NotChecked, null,
-                "no API server has written its lease in the last 15 seconds, and not all hosts could be checked"
-                    + (missed.Length > 0 ? $" ({reasons})" : ""),
-                Proposals.Manual("Check that you can log in to the control plane hosts with ssh, and list them under controlPlane in the "
-                    + "topology file. Then run Get-EtcdCluster again.").If(ControlPlaneIsOfThisCluster, "Kubernetes should use this etcd"),
-                Proposals.Manual("Add 'controlPlane: []' to the topology file.").If(ClusterIsUnused, "this cluster is only a copy"));
+                CheckFailed, NotChecked, null, unlisted.Count > 0 ? $"{NoLease}. {claim}" : NoLease, list,
+                Proposals.Manual("Write 'controlPlane: []' in the topology file.").If(ClusterIsUnused, "this cluster is only a copy"));
         }
-        else if (missed.Length > 0)
+        else if (unlisted.Count > 0)
         {
-            yield return new(CheckSkipped, NotChecked, null, $"etcd's data names API servers that were not checked ({reasons})");
+            yield return isUnused ? new(CheckFailed, NotChecked, null, claim, list) : new(LocalStateStale, Info, null, claim, list);
         }
+    }
+
+    private static Proposal AddControlPlane(IReadOnlyList<string> addresses)
+    {
+        if (addresses.Count == 0)
+        {
+            var host = new Placeholder("control plane host");
+            return Proposals.AddControlPlane("List your control plane hosts, so that EtcdHa checks them.", host)
+                .If(ControlPlaneIsOfThisCluster, "Kubernetes should use this etcd");
+        }
+
+        if (addresses.Count == 1)
+        {
+            return Proposals.AddControlPlane("List it, so that EtcdHa logs in there and checks it.", addresses[0])
+                .If(ControlPlaneIsOfThisCluster, $"{addresses[0]} is your control plane host");
+        }
+
+        return Proposals.AddControlPlane("List them, so that EtcdHa logs in there and checks them.", addresses)
+            .If(ControlPlaneIsOfThisCluster, $"each of {string.Join(", ", addresses)} is a control plane host of yours");
     }
 
     private IEnumerable<Finding> OfHost()
@@ -145,7 +167,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     // Before kubeadm init, and before the host joins, no API server is expected. The data may still name a host that has left.
     private IEnumerable<Finding> OfMissing()
     {
-        bool isExpected = facts.Kubernetes is { HasData: true } use && (!IsInUse(facts) || (host.IsListed && host.IsAmong(use.Pods)));
+        bool isExpected = facts.Kubernetes is { HasData: true } && (!IsInUse(facts) || (host.IsListed && host.HasAdminConfig));
         isExpected |= facts.HasQuorum && host.Member is { } member && facts.HostOf(member)?.Node?.HasAdminConfig == true;
         bool isStoppedByRestore = host.Stopped.Contains(StoppedControlPlane.ForExternalRestore);
         if (!server.Exists && isExpected && !isStoppedByRestore)
@@ -184,7 +206,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         {
             yield return new(
                 LocalStateStale, Info, host.Host, "this API server uses the cluster, but renewals and restores would leave it out",
-                Proposals.Manual("Add its host to controlPlane in the topology file."));
+                Proposals.AddControlPlane(host));
         }
 
         if (Answers.Problem.Length > 0)
@@ -369,11 +391,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         ShellSteps.Shell("tail -n 20 /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log || :"),
         "journalctl -u kubelet -n 20 --no-pager")).As(EtcdActionKind.Inspect).If(ProblemPersists, "the API server still does not work");
 
-    private Proposal Starting(Message task)
-    {
-        Proposal step = AfterData(Proposals.Manual(task));
-        return host.IsClaimed && host.Answers?.UsesCluster != true ? Proposals.IfControlPlane(host, step) : step;
-    }
+    private Proposal Starting(Message task) => AfterData(Proposals.Manual(task));
 
     // With fresh caches, the kubelets would stop every Pod that the wrong data lacks.
     private Proposal AfterData(Proposal step) => facts switch

@@ -26,7 +26,7 @@ internal static class CertificateFindings
         }
 
         return placed.Select(certificate => (DateTimeOffset?)certificate.NotAfter)
-            .Concat(facts.OwnControlPlane.SelectMany(host => host.Certificates).Select(c => c.NotAfter)).Append(OnPorts(facts)).Min();
+            .Concat(facts.ControlPlane.SelectMany(host => host.Certificates).Select(c => c.NotAfter)).Append(OnPorts(facts)).Min();
     }
 
     /// <param name="id">Selects the expired certificates or those that expire soon.</param>
@@ -163,7 +163,7 @@ internal static class CertificateFindings
 
     // On a node, the finding about the member's host already has a certificate that expires.
     public static IEnumerable<Finding> OfControlPlane(ClusterFacts facts) =>
-        from host in facts.OwnControlPlane
+        from host in facts.ControlPlane
         from certificate in host.Certificates
         from problem in certificate.Findings
         where problem.State is not (EtcdCertificateState.Expired or EtcdCertificateState.Expiring)

@@ -30,6 +30,7 @@ internal static class ClusterDiagnosis
         UnfinishedRestore.OfHoldingRestore,
         UnfinishedFindings.OfMemberChange,
         LocalStateFindings.Of,
+        LocalStateFindings.OfSilentPeers,
         UnfinishedRestore.OfLeftovers,
         facts => CertificateFindings.Of(facts, EtcdFindingId.CertificateExpired),
         CertificateFindings.OfFiles,

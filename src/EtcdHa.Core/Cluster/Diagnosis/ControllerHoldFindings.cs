@@ -20,7 +20,7 @@ internal static class ControllerHoldFindings
             return OfUncheckedHosts(facts);
         }
 
-        ControlPlaneCheck[] free = [.. facts.OwnControlPlane.Where(host => host.ApiServer?.Exists == true).Except(held)];
+        ControlPlaneCheck[] free = [.. facts.ControlPlane.Where(host => host.ApiServer?.Exists == true).Except(held)];
         string evidence = $"{Pods} are stopped on {Names(held)} for the restore of a salvaged backup"
             + (free.Length > 0 ? $", but not on {Names(free)}" : ", so Kubernetes creates no Pods");
         ControlPlaneCheck host = ApiServerFindings.Listing(held) ?? held[0];
@@ -42,7 +42,7 @@ internal static class ControllerHoldFindings
     private static string Names(IEnumerable<ControlPlaneCheck> hosts) => string.Join(", ", hosts.Select(host => host.Host));
 
     private static IEnumerable<ControlPlaneCheck> Held(ClusterFacts facts)
-        => facts.OwnControlPlane.Where(host => host.Stopped.Contains(Pods));
+        => facts.ControlPlane.Where(host => host.Stopped.Contains(Pods));
 
     // If the API server works but the host has no kubectl, only the operator can know about the volumes.
     private static string? WhyNotYet(ClusterFacts facts, ControlPlaneCheck host) => host.Objects switch
@@ -75,7 +75,7 @@ internal static class ControllerHoldFindings
     // The members' record can outlive the hold, so it counts only if the control plane is unknown.
     private static IEnumerable<Finding> OfUncheckedHosts(ClusterFacts facts)
     {
-        if (Recording(facts).Length > 0 && facts.OwnControlPlane.All(host => host.ApiServer is null))
+        if (Recording(facts).Length > 0 && facts.ControlPlane.All(host => host.ApiServer is null))
         {
             yield return new(
                 ControllersHeld, Warning, null, $"the restore of a salvaged backup has stopped {Pods}, and they may still be stopped",

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -56,6 +57,31 @@ internal static class LocalStateFindings
         else if (FreshnessRule.FileDifferences(facts).ToArray() is { Length: > 0 } files)
         {
             yield return new Finding(LocalStateStale, Info, null, Evidence(files), facts.Commands.Refresh());
+        }
+    }
+
+    /// <summary>Reports the peers that only the hosts' configurations name, and that do not answer.</summary>
+    public static IEnumerable<Finding> OfSilentPeers(ClusterFacts facts)
+    {
+        if (facts.HasQuorum || facts.UnlistedMembers.Count > 0 || facts.Topology.IsMemberListGuessed)
+        {
+            yield break;
+        }
+
+        string[] silent =
+        [
+            .. OldPeers.InConfigurations(facts).Where(peer => peer is { MayBeSilent: false, Url.IsLocal: false })
+                .Select(peer => peer.Url.Host).Distinct().Where(address => !facts.Topology.HasMemberAt(address)),
+        ];
+        if (silent.Length > 0)
+        {
+            string addresses = TerminalText.List(silent, MostHosts.MaxAddresses);
+            yield return new Finding(
+                CheckFailed, NotChecked, null,
+                $"it is unknown whether the cluster has a member at {addresses}. The hosts' configuration names it, but the topology does "
+                    + "not, and no etcd answers there",
+                facts.Commands.Refresh().Noting("The refresh logs in to that host.")
+                    .If(EtcdActionCondition.OtherMemberExists, $"{addresses} may still be a host of this cluster"));
         }
     }
 

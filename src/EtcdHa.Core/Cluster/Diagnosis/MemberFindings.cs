@@ -106,6 +106,7 @@ internal static class MemberFindings
             EtcdMemberState.DataUnavailable => new Finding(
                 MemberDataUnavailable, Warning, member.Name, status.Reason,
                 ErrorProposals.Resolve(facts, NextStartRule.DataUnavailable(member.Name, facts.Topology, member, host!.Etcd)!, member)),
+            EtcdMemberState.Unknown when facts.LacksTrustedKey => null,
             EtcdMemberState.Unknown when facts.IsRouteBlocked(member)
                 => Report(MemberUnreachable, status.Reason, [Proposals.OpenRoute(facts.Topology, member)]),
             EtcdMemberState.Unknown when host is null => Report(MemberUnreachable, status.Reason, OfUnreachable(facts, member)),
@@ -133,7 +134,7 @@ internal static class MemberFindings
                     ReadLogs(facts, member),
                     .. host is not null || facts.AreHostsSkipped ? Replace(facts, member, null, $"Finish adding {member} to the cluster.")
                         : OfUnreachable(facts, member),
-                    Unwanted(facts, member),
+                    AfterFailedJoin(facts, Unwanted(facts, member)),
                 ]),
             EtcdMemberState.DataLost when WhyNewer(facts, host!) is { } newer => Report(
                 MemberDataNewer, $"{status.Reason}; {newer}",
@@ -423,23 +424,21 @@ internal static class MemberFindings
                 facts.Commands.Refresh(), remove.If(MemberIsUnwanted, "the member is not needed"))
             : new Finding(
                 MemberNotInTopology, Warning, entry.Name,
-                $"the member was added at {urls}, has never started, and is not in the topology{WhyNotStarted(facts, entry)}",
-                AfterFailedJoin(facts, remove));
+                $"the member was added at {urls}, has never started, and is not in the topology. {PeerPortOf(facts, entry)}",
+                InspectJoining(facts, entry), AfterFailedJoin(facts, remove));
 
-    // The search for causes knows such a member by its address.
-    private static string WhyNotStarted(ClusterFacts facts, EtcdQuorumMember entry)
+    private static string PeerPortOf(ClusterFacts facts, EtcdQuorumMember entry) => facts.ListeningUnlisted.Contains(entry.Id)
+        ? "etcd answers on its peer port, but has not joined"
+        : "No answer has come from its peer port, so it is unknown whether etcd runs there";
+
+    private static Proposal InspectJoining(ClusterFacts facts, EtcdQuorumMember entry)
     {
-        string address = entry.PeerUrls is [var url, ..] ? MemberUrl.Parse(url)?.Host ?? "" : "";
-        if (facts.Causes.Failures.TryGetValue(address, out string? failure))
+        string? address = entry.PeerUrls.Select(MemberUrl.Parse).FirstOrDefault()?.Host;
+        Proposal refresh = facts.Commands.Refresh().Noting("The refresh logs in to that host.") with
         {
-            return $". Its host could not be inspected: {failure}";
-        }
-
-        bool isExplained = facts.Causes.Causes.Any(cause => cause.Stops.Contains(address));
-        return facts.Causes.Examinations.FirstOrDefault(one => one.Member.Address == address) is { } examined && !isExplained
-            ? $". {(examined.LastErrors.Length > 0 ? $"etcd's last error there: {examined.LastErrors}" : "etcd has logged nothing there")}"
-                + $". Ruled out: {string.Join(", ", examined.RuledOut)}"
-            : "";
+            Sequel = "Then run Get-EtcdCluster again, to see why the member does not start.",
+        };
+        return refresh.When(address is not null).If(OtherMemberExists, $"{address} is a host of yours that has tried to join");
     }
 
     private static Proposal AfterFailedJoin(ClusterFacts facts, Proposal remove) => HostKind.Of(facts.Topology) == HostKind.KubernetesNode

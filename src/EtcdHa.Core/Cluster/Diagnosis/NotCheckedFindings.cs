@@ -88,7 +88,7 @@ internal static class NotCheckedFindings
             yield return new Finding(CheckFailed, NotChecked, null, $"the pending changes were not determined: {failure}");
         }
 
-        foreach (ControlPlaneCheck host in facts.ControlPlane.Where(host => host is { Failure: not null, IsClaimed: false }))
+        foreach (ControlPlaneCheck host in facts.ControlPlane.Where(host => host.Failure is not null))
         {
             yield return new Finding(CheckFailed, NotChecked, host.Host, $"the API server was not checked: {host.Failure}");
         }
@@ -96,7 +96,6 @@ internal static class NotCheckedFindings
 
     private static IEnumerable<string> Skipped(ClusterFacts facts)
     {
-        bool isManaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa;
         if (facts.AreHostsSkipped)
         {
             yield return $"{HostChecks}, because -SkipHostCheck was specified";
@@ -118,14 +117,14 @@ internal static class NotCheckedFindings
             yield return $"the pending changes were not determined: {error}";
         }
 
-        if (facts.Topology.ControlPlaneHosts().Count == 0 && facts.ControlPlane.Count == 0)
-        {
-            yield return "the API servers were not checked, because the topology lists no control plane hosts. Add them "
-                + (isManaged ? "with Copy-EtcdClientFiles" : "to controlPlane in the topology file");
-        }
-        else if (facts.ControlPlane.Count == 0)
+        if (facts.ControlPlane.Count == 0 && facts.Topology.ControlPlaneHosts().Count > 0)
         {
             yield return "the API servers were not checked, because the control plane hosts were not inspected";
+        }
+        else if (facts.ControlPlane.Count == 0 && facts.UnlistedApiServers.Count == 0)
+        {
+            yield return "the API servers were not checked, because the topology lists no control plane hosts. Add them with "
+                + "Import-EtcdCluster -AddControlPlane";
         }
 
         if (facts is { Schedule: null, Backups: null })

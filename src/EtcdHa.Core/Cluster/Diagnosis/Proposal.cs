@@ -157,7 +157,7 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
             return CommandText.Import(topology, stagingPath, arguments["-SshTarget ".Length..]);
         }
 
-        if (Cmdlet == Proposals.ImportCmdlet)
+        if (Arguments is [("Refresh", true), ..])
         {
             return CommandText.Refresh(topology, stagingPath).Append(arguments["-Refresh".Length..]);
         }

@@ -201,13 +201,26 @@ internal sealed class Proposals(ClusterFacts facts)
         return host.IsListed ? copy : IfControlPlane(host, copy.With("SshTarget", host.Addresses[0]));
     }
 
+    /// <summary>Returns the command that lists control plane hosts, and changes nothing else.</summary>
+    /// <param name="hosts">A host, a list of hosts, or a <see cref="Placeholder"/>.</param>
+    public static Proposal AddControlPlane(string description, object hosts) => new(description, ImportCmdlet)
+    {
+        Kind = EtcdActionKind.Refresh,
+        Arguments = [("AddControlPlane", hosts)],
+        Sequel = "Then run Get-EtcdCluster again.",
+    };
+
+    /// <summary>Returns the command that lists a member's host, whose API server the status has inspected.</summary>
+    public static Proposal AddControlPlane(ControlPlaneCheck host)
+        => AddControlPlane("Add its host to controlPlane in the topology.", $"{host.Member!.SshTargetOrDefault()}");
+
     public static Proposal IfControlPlane(ControlPlaneCheck host, Proposal step)
         => step.If(EtcdActionCondition.ControlPlaneIsOfThisCluster, $"the API server on {host.Host} should use this etcd");
 
     /// <summary>Returns a command that acts on the listed control plane hosts, or first the command that lists the host.</summary>
     public Proposal OnControlPlane(ControlPlaneCheck host, Proposal step) => host.IsListed || Topology.ManagedBy != EtcdManager.EtcdHa
         ? step
-        : CopyClientFiles(host) with { Sequel = "Then run Get-EtcdCluster again." };
+        : AddControlPlane(host);
 
     public Proposal Defragment(string description, bool isOffline)
         => new(description, "Optimize-EtcdDatabase") { Request = new DefragmentRequest(Topology.Members, isOffline) };

@@ -123,6 +123,12 @@ internal static class QuorumFindings
             yield break;
         }
 
+        if (OfUntrustedKeys(facts) is { } unqueried)
+        {
+            yield return unqueried;
+            yield break;
+        }
+
         IEnumerable<Proposal> recovery = UnfinishedRestore.Of(facts) is { HoldsCluster: true }
             ? [Proposals.Manual("Start the members.").Blocked("the unfinished restore must be resumed or abandoned first")]
             : [.. StartVerdict.EmptyVoters(facts).Select(facts.Commands.StopEmptyVoter), .. Recovery(facts)];
@@ -140,6 +146,26 @@ internal static class QuorumFindings
         {
             IsSymptom = true,
         };
+    }
+
+    // The cluster may be healthy, unless the hosts themselves show that no member runs.
+    private static Finding? OfUntrustedKeys(ClusterFacts facts)
+    {
+        EtcdMember[] unreachable = [.. facts.Unreachable];
+        bool mayRun = facts.AreHostsSkipped || unreachable.Length > 0 || facts.OwnHosts.Any(host => host.Etcd.IsRunning);
+        if (!facts.LacksTrustedKey || !mayRun)
+        {
+            return null;
+        }
+
+        bool isCaCurrent = facts.OwnHosts.Any(host => facts.TrustsStagedCa(host) == true);
+        Proposal reconnect = Proposals.Reconnect(unreachable).When(unreachable.Length > 0) with
+        {
+            Sequel = "If that is impossible, see about_EtcdHa_DisasterRecovery.",
+        };
+        return new(
+            QuorumUnknown, Critical, null, $"the health of the members is unknown, because {facts.EtcdFailure!.Message}",
+            facts.Commands.Refresh().When(!isCaCurrent), reconnect);
     }
 
     private static Finding OfMissingCluster(ClusterFacts facts)

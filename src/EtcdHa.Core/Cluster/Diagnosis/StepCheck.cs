@@ -34,7 +34,7 @@ internal static class StepCheck
         if (!ManagerRule.Allows(facts.Topology, request))
         {
             // kubeadm writes all manifests of a node that it joins or upgrades.
-            bool isHeld = facts.OwnControlPlane.Any(host => host.Stopped.Contains(StoppedControlPlane.Held));
+            bool isHeld = facts.ControlPlane.Any(host => host.Stopped.Contains(StoppedControlPlane.Held));
             if (isHeld && request is MembershipRequest or { Operation: ClusterOperation.Upgrade or ClusterOperation.Install })
             {
                 return [step.Blocked("the hold of the controllers must end first")];

@@ -33,6 +33,13 @@ internal sealed class EtcdClientCredentials
         Key = KeyOf(Chain[0], keyPem) ?? throw new EtcdCertificateException(EtcdError.EtcdClientKeyInvalid);
     }
 
+    private EtcdClientCredentials(EtcdClientCredentials client, string caPem)
+    {
+        Trust = ReadAll(caPem, EtcdError.EtcdCaCertificateInvalid);
+        Chain = client.Chain;
+        Key = client.Key;
+    }
+
     /// <summary>The trust anchors for server certificates. The operating system's CAs are not trusted.</summary>
     internal IReadOnlyList<X509Certificate> Trust { get; }
 
@@ -44,6 +51,13 @@ internal sealed class EtcdClientCredentials
     /// <summary>Creates credentials from the bytes of a key file. The caller may clear the bytes later.</summary>
     public static EtcdClientCredentials Of(string caPem, string certificatePem, ReadOnlySpan<byte> keyPem)
         => new(caPem, certificatePem, Encoding.UTF8.GetString(keyPem));
+
+    /// <summary>Returns the same certificate and key with other trust anchors.</summary>
+    public EtcdClientCredentials Trusting(string caPem)
+    {
+        SkipRsaPrimalityTests();
+        return new(this, caPem);
+    }
 
     /// <summary>
     /// Stops BouncyCastle from testing on this thread that each RSA modulus is composite. Go has no such test, and it takes longer than the

@@ -10,17 +10,16 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <summary>What etcd's data says about the API servers. Each list has IP addresses, and is only a claim.</summary>
 /// <param name="HasData">Whether an API server has ever used this data.</param>
 /// <param name="Leases">The API servers that have written in the last 15 seconds.</param>
-/// <param name="Pods">The hosts whose kubelets have registered an API server's static pod.</param>
 /// <param name="Endpoints">The last endpoints of the Service <c>kubernetes</c>.</param>
-internal sealed record KubernetesUse(
-    bool HasData, IReadOnlyList<string> Leases, IReadOnlyList<string> Pods, IReadOnlyList<string> Endpoints)
+/// <remarks>Pods and Nodes are not read, because every kubelet can write its own.</remarks>
+internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases, IReadOnlyList<string> Endpoints)
 {
     private const string DefaultPrefix = "/registry";
 
     // These sort before nearly all other keys of Kubernetes.
     private static readonly string[] FirstFolders = ["/apiextensions.k8s.io/", "/apiregistration.k8s.io/"];
 
-    public static KubernetesUse None { get; } = new(HasData: false, [], [], []);
+    public static KubernetesUse None { get; } = new(HasData: false, [], []);
 
     /// <summary>A linearizable read, which also finds the data below another <c>--etcd-prefix</c>.</summary>
     public static EtcdCall<KubernetesUse> Read { get; } =
@@ -28,7 +27,7 @@ internal sealed record KubernetesUse(
 
     public long Revision { get; init; }
 
-    public IEnumerable<string> Addresses => Leases.Union(Pods).Union(Endpoints);
+    public IEnumerable<string> Addresses => Leases.Union(Endpoints);
 
     /// <summary>Returns the address of a Pod's host, or the addresses in an Endpoints object.</summary>
     public static string[] HostsIn(StoredObject item) => AddressesIn([item.Entry], item.Key.ResourceType == "pods" ? OfPod : OfEndpoints);
@@ -60,7 +59,6 @@ internal sealed record KubernetesUse(
         RangeRequest[] requests =
         [
             Starting($"{prefix}/masterleases/"),
-            Starting($"{prefix}/pods/kube-system/kube-apiserver-"),
             new() { Key = ByteString.CopyFromUtf8($"{prefix}/services/endpoints/default/kubernetes") },
         ];
         RangeResponse[] answers =
@@ -68,8 +66,7 @@ internal sealed record KubernetesUse(
         return new(
             HasData: answers.Any(answer => answer.Kvs.Count > 0),
             Valid(answers[0].Kvs.Select(entry => entry.Key.ToStringUtf8().Split('/')[^1])),
-            AddressesIn(answers[1].Kvs, OfPod),
-            AddressesIn(answers[2].Kvs, OfEndpoints))
+            AddressesIn(answers[1].Kvs, OfEndpoints))
         {
             Revision = answers.Max(answer => answer.Header.Revision),
         };

@@ -23,6 +23,9 @@ internal sealed partial record ClusterFacts
     /// <summary>Why etcd could not be queried at all, for example for lack of a client certificate; normally null.</summary>
     public EtcdHaException? EtcdFailure { get; init; }
 
+    /// <summary>Whether etcd was not queried, because the reachable hosts have only keys under another CA.</summary>
+    public bool LacksTrustedKey => EtcdFailure?.Id == EtcdError.ClientCertificateUntrusted;
+
     /// <summary>Why nothing could be observed, for example because the staging folder is unreadable; normally null.</summary>
     public string? Failure { get; init; }
 
@@ -53,6 +56,9 @@ internal sealed partial record ClusterFacts
     /// <summary>The connection of each pair of healthy followers whose hosts were inspected.</summary>
     public IReadOnlyList<PeerLink> Links { get; init; } = [];
 
+    /// <summary>The IDs of the members outside the topology that have never started, but answer on their peer ports.</summary>
+    public IReadOnlyList<string> ListeningUnlisted { get; init; } = [];
+
     /// <summary>The metrics of the members whose logs suggest that they are slow.</summary>
     public IReadOnlyList<EtcdMeasurement> Measurements { get; init; } = [];
 
@@ -66,9 +72,10 @@ internal sealed partial record ClusterFacts
 
     public IReadOnlyList<ControlPlaneCheck> ControlPlane { get; init; } = [];
 
-    /// <summary>The control plane hosts, without those that only the data names, unless their API servers use this cluster.</summary>
-    public IEnumerable<ControlPlaneCheck> OwnControlPlane
-        => ControlPlane.Where(host => !host.IsClaimed || host.Answers?.UsesCluster == true);
+    /// <summary>The addresses of API servers that only etcd's data names. They are unverified, and lead to no login.</summary>
+    public IReadOnlyList<string> UnlistedApiServers => Kubernetes is null || Topology.HasNoControlPlane()
+        ? []
+        : [.. Kubernetes.Addresses.Except(ControlPlane.SelectMany(host => host.Addresses)).Take(MostHosts.MaxAddresses)];
 
     /// <summary>Whether an API server has seen a higher revision than the cluster has now.</summary>
     public bool IsBehindCache => ControlPlane.Any(host => host.Answers?.IsCacheAhead == true);

@@ -44,8 +44,8 @@ internal sealed partial record ClusterFacts(
     public bool HasCommittedData { get; init; }
 
     /// <summary>
-    /// The members that are running or have this cluster's data, but are not in the topology, as <c>name at URL</c>. Filled only if etcd's
-    /// member list is unknown or outdated.
+    /// The members that answer, but are not in the topology, as <c>name at URL</c>. Filled only if etcd's member list is unknown or
+    /// outdated.
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 

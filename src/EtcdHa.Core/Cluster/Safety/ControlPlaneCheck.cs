@@ -5,11 +5,11 @@ using EtcdHa.Core.Host.Certificates;
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>One control plane host: its API server, its etcd certificates, and what interrupted commands have left there.</summary>
-/// <param name="Host">The name of the host's member; otherwise the host as the topology lists it, or its address.</param>
+/// <param name="Host">The name of the host's member; otherwise the host as the topology lists it.</param>
 /// <param name="Failure">Why the host could not be checked. Null if it was checked.</param>
 internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertificateStatus> Certificates, string? Failure = null)
 {
-    /// <summary>False if the topology does not list the host under controlPlane, so that no command would change it.</summary>
+    /// <summary>False for a member's host that the topology lacks under controlPlane, so that commands leave its API server out.</summary>
     public bool IsListed { get; init; } = true;
 
     /// <summary>The member on this host; null if it has none.</summary>
@@ -23,6 +23,9 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
 
     /// <summary>The groups of components that a command has stopped, and has not started again.</summary>
     public IReadOnlyList<StoppedControlPlane> Stopped { get; init; } = [];
+
+    /// <summary>Whether kubeadm has set the host up as a control plane node.</summary>
+    public bool HasAdminConfig { get; init; }
 
     public ObjectRestoreRecord? ObjectRestore { get; init; }
 
@@ -40,9 +43,6 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
 
     /// <summary>The types that the API server's log reports as unreadable; empty if it names none, null without such errors.</summary>
     public IReadOnlyList<string>? FailingTypes { get; init; }
-
-    /// <summary>Whether only etcd's data names this host.</summary>
-    public bool IsClaimed => !IsListed && Member is null;
 
     public bool IsAmong(IEnumerable<string>? addresses) => addresses?.Intersect(Addresses).Any() == true;
 }

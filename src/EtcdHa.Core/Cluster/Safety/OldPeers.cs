@@ -47,6 +47,19 @@ internal static class OldPeers
         string AddressOf(string host) => request.Original?.Members.FirstOrDefault(m => m.DnsName == host)?.Address ?? host;
     }
 
+    /// <summary>Returns the peers in the hosts' flags and kubeadm configurations, including the topology's own members.</summary>
+    public static IEnumerable<OldPeer> InConfigurations(ClusterFacts facts)
+    {
+        // These files may still name a member that was replaced. Only a member list from etcd's data can show that.
+        bool hasList = facts.CurrentMemberList is not null || facts.Members.Any(host => host.StoredMembers?.Current.Count > 1);
+        return from host in facts.OwnHosts
+               from known in host.KnownMembers
+               let url = MemberUrl.Parse(known.PeerUrl)
+               where url is not null
+               let isOutdated = hasList || host.StoredMembers?.Current.Count > 0 || facts.RoleOf(host) == HostRole.Leftover
+               select new OldPeer(url, $"the configuration of {host.Member}") { MayBeSilent = isOutdated };
+    }
+
     // If the operator has edited the addresses in the topology file, only the staging folder still lists the old hosts.
     private static IEnumerable<OldPeer> InTopologies(ClusterFacts facts, RestoreRequest request)
     {
@@ -87,11 +100,7 @@ internal static class OldPeers
     [
         .. facts.OwnHosts.SelectMany(host => Of(
             facts, host.StoredMembers?.Current ?? [], $"the data of {host.Member}", mayBeSilent: facts.RoleOf(host) != HostRole.Member)),
-        .. from host in facts.OwnHosts
-           from known in host.KnownMembers
-           let url = MemberUrl.Parse(known.PeerUrl)
-           where url is not null
-           select new OldPeer(url, $"the configuration of {host.Member}") { MayBeSilent = true },
+        .. InConfigurations(facts),
     ];
 
     private static IEnumerable<OldPeer> Of(ClusterFacts facts, IEnumerable<EtcdSnapshotMember> members, string source, bool mayBeSilent) =>

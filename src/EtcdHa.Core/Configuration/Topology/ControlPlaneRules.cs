@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Configuration.Topology;
 internal static class ControlPlaneRules
 {
     public const string NotListed = "The API servers' client certificate was not checked, because the topology lists no control plane "
-        + "hosts. Add the hosts to 'controlPlane' in the topology file, or run Copy-EtcdClientFiles with their host names.";
+        + "hosts. Add them with Import-EtcdCluster -AddControlPlane.";
 
     public static IReadOnlyList<EtcdSshTarget> ControlPlaneHosts(this EtcdTopology topology) => topology.ControlPlane ?? [];
 

@@ -13,6 +13,9 @@ internal sealed record HostClaim<THost, T>(T Value, IReadOnlyList<THost> Hosts, 
 /// <summary>Counts what hosts say. What one host says is only a claim, which may stop a command but grants nothing (SECURITY.md).</summary>
 internal static class MostHosts
 {
+    /// <summary>How many of the addresses that one host names are contacted. No etcd cluster has more members.</summary>
+    public const int MaxAddresses = 9;
+
     /// <summary>Returns the most common value, or the first of several; null if there is no host.</summary>
     /// <param name="hostCount">The number of hosts in the topology.</param>
     public static HostClaim<THost, T>? Say<THost, T>(IEnumerable<THost> hosts, Func<THost, T> valueOf, int hostCount)

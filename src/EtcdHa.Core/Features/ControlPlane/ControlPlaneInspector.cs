@@ -87,7 +87,7 @@ internal static class ControlPlaneInspector
         HostSession session, EtcdTopology topology, IReadOnlyList<string> endpoints, IEnumerable<string> working,
         CancellationToken cancellationToken)
     {
-        string[] others = [.. endpoints.Except(working).Except(topology.ClientUrls()).Take(ClaimedHost.MaxPerHost)];
+        string[] others = [.. endpoints.Except(working).Except(topology.ClientUrls()).Take(MostHosts.MaxAddresses)];
         if (others.Length == 0)
         {
             return endpoints.Count == 0;

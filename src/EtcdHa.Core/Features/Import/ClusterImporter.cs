@@ -39,6 +39,9 @@ internal sealed record ImportedCluster(
 /// <param name="context">Its topology is the one that the operator supplied.</param>
 internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey survey)
 {
+    /// <inheritdoc cref="ClusterSurvey.Discovered"/>
+    public DiscoveredHosts? Discovered { init => survey.Discovered = value; }
+
     protected ClusterContext Context => context;
 
     protected ClusterSurvey Survey => survey;
@@ -134,18 +137,40 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         ];
     }
 
-    /// <summary>Returns the entries that have a name. If two have the same, the hosts at their peer URLs supply the names.</summary>
+    /// <summary>
+    /// Returns the entries that have a name. If a member has never started, or two have the same name, the hosts at their peer URLs supply
+    /// the names. The status can then find out why a join has failed.
+    /// </summary>
     protected async Task<EtcdClusterMember[]> NamedAsync(IReadOnlyList<EtcdClusterMember> entries, CancellationToken cancellationToken)
     {
-        Warnings.AddRange([.. entries.Where(e => e.Name.Length == 0)
-            .Select(e => $"Member {e.Id} at {e.PeerUrls[0]} was added but never started, so the topology does not list it.")]);
-        EtcdClusterMember[] named = [.. entries.Where(e => e.Name.Length > 0)];
-        EtcdClusterMember[] ambiguous = [.. named.Where(entry => named.Count(other => other.Name == entry.Name) > 1)];
-        await Survey.InspectAsync(ambiguous.Select(entry => GuessHost(entry with { Name = UrlOf(entry).Host })), cancellationToken);
-        return [.. named.Select(entry => ambiguous.Contains(entry) ? entry with { Name = NameOnHost(entry) ?? entry.Name } : entry)];
+        EtcdClusterMember[] unclear =
+            [.. entries.Where(entry => entry.Name.Length == 0 || entries.Count(other => other.Name == entry.Name) > 1)];
+        await Survey.InspectAsync(unclear.Select(entry => GuessHost(entry with { Name = UrlOf(entry).Host })), cancellationToken);
+        List<EtcdClusterMember> named = [];
+        foreach (EtcdClusterMember entry in entries)
+        {
+            string name = unclear.Contains(entry) ? NameOnHost(entry) ?? entry.Name : entry.Name;
+            if (entry.Name.Length > 0 || (name.Length > 0 && entries.Concat(named).All(other => other.Name != name)))
+            {
+                named.Add(entry with { Name = name });
+                continue;
+            }
+
+            string reason = Survey.FailureAt(UrlOf(entry).Host)?.Message ?? "Its host is not configured as that member.";
+            Warnings.Add(
+                $"Member {entry.Id} at {entry.PeerUrls[0]} was added but never started, and the topology does not list it. {reason}");
+        }
+
+        return [.. named];
 
         string? NameOnHost(EtcdClusterMember entry)
-            => Survey.Hosts.FirstOrDefault(host => IsAt(host.Via, entry) && host.PeerUrl == entry.PeerUrls[0])?.Name;
+        {
+            SurveyedHost? host = Survey.Hosts.FirstOrDefault(one => IsAt(one.Via, entry) && one.PeerUrl == entry.PeerUrls[0]);
+
+            // Another cluster may have taken over the address of a member that never started.
+            bool isReused = entry.Name.Length == 0 && (host?.MemberId ?? entry.Id) != entry.Id;
+            return isReused ? null : host?.Name;
+        }
     }
 
     // etcd's key matters only for a cluster without a record, such as one that was restored by hand.

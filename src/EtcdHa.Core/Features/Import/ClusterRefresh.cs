@@ -54,6 +54,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             .. await Task.WhenAll(listed.Select(member => FollowNameAsync(member, cluster.Id, cancellationToken))),
             .. await UnremovedAsync(listed, known, cancellationToken),
         ];
+        RefuseDeclinedHosts(members);
         EtcdClusterMember[] entries = [.. members.Select(m => m.Entry)];
 
         EtcdTopology found = Given with
@@ -88,6 +89,18 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             Record = LaterTimeline(stale, topology, own),
             Declined = declined,
         };
+    }
+
+    // Once the topology lists a host, every command sends it the password.
+    private void RefuseDeclinedHosts(FoundMember[] members)
+    {
+        foreach (FoundMember member in members)
+        {
+            if (Survey.FailureAt(member.Via.Address) is EtcdSshException { Id: EtcdError.PasswordSharingUnconfirmed } declined)
+            {
+                throw declined;
+            }
+        }
     }
 
     // The first pass finds the questions. An answer can raise further ones, which count as declined.
@@ -254,7 +267,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         var folder = new StagingFolder(Context.StagingPath);
         return ClusterIdentity.Of(
             stale with { ClusterId = stale.ClusterId ?? staged.ClusterId, ClusterUid = stale.ClusterUid ?? staged.ClusterUid },
-            StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
+            StagedMember.ReadCa(folder),
             Given.Members.Select(m => StagedMember.ReadCertificate(folder, folder.CertificatePath(m, KubeadmCertificates.PeerName)))
                 .OfType<PlacedCertificate>());
     }

@@ -23,6 +23,9 @@ internal sealed class ClusterSurvey(
 
     public SurveyedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
 
+    /// <summary>Null if the connector accepts every host.</summary>
+    public DiscoveredHosts? Discovered { get; set; }
+
     private EtcdTopology Given => context.Topology;
 
     public SurveyedHost? HostAt(string address) => _hosts.GetValueOrDefault(address);
@@ -30,10 +33,8 @@ internal sealed class ClusterSurvey(
     public Exception? FailureAt(string address) => _failures.GetValueOrDefault(address);
 
     /// <summary>Inspects the hosts that have not been tried yet. Failures are kept for <see cref="FailureAt"/>.</summary>
-    public Task InspectAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
-        [.. members.Where(m => !_hosts.ContainsKey(m.Address) && !_failures.ContainsKey(m.Address)).DistinctBy(m => m.Address)],
-        context.Settings.ThrottleLimit,
-        context.Events with { HostFailed = (member, error) => _failures[member.Address] = error },
+    public Task InspectAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken) => ForEachNewHostAsync(
+        members,
         async (via, token) =>
         {
             await context.Hosts.OpenUnlessSilentAsync(via, token);
@@ -42,12 +43,8 @@ internal sealed class ClusterSurvey(
         cancellationToken);
 
     /// <summary>Logs in to hosts that will be inspected later, so that the wait for a dead one overlaps with other waits.</summary>
-    public Task ConnectAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
-        [.. members.Where(m => !_hosts.ContainsKey(m.Address) && !_failures.ContainsKey(m.Address))],
-        context.Settings.ThrottleLimit,
-        context.Events with { HostFailed = (member, error) => _failures[member.Address] = error },
-        context.Hosts.OpenUnlessSilentAsync,
-        cancellationToken);
+    public Task ConnectAsync(IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
+        => ForEachNewHostAsync(members, context.Hosts.OpenUnlessSilentAsync, cancellationToken);
 
     public async Task<SurveyedHost> InspectAsync(EtcdMember via, CancellationToken cancellationToken)
     {
@@ -123,6 +120,21 @@ internal sealed class ClusterSurvey(
         }
 
         return answers;
+    }
+
+    private async Task ForEachNewHostAsync(
+        IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        EtcdMember[] untried =
+            [.. members.Where(m => !_hosts.ContainsKey(m.Address) && !_failures.ContainsKey(m.Address)).DistinctBy(m => m.Address)];
+        IReadOnlyList<EtcdMember> declined = Discovered is null ? [] : await Discovered.AdmitAsync(untried);
+        foreach (EtcdMember member in declined)
+        {
+            _failures[member.Address] = new EtcdSshException(EtcdError.PasswordSharingUnconfirmed, member.Address) { Subject = member };
+        }
+
+        RunEvents events = context.Events with { HostFailed = (member, error) => _failures[member.Address] = error };
+        await ParallelHosts.ForEachHostAsync(untried.Except(declined), context.Settings.ThrottleLimit, events, work, cancellationToken);
     }
 
     // The host is already connected, and its tunnel cannot lead to another machine with the same address. So the tunnel comes first.

@@ -54,7 +54,7 @@ internal sealed class MemberSearch(
         // kubeadm's file is often outdated, so a host that it lists counts only if it answers with a certificate from this CA.
         string listedByKubeadm = isPlain ? "" : start.KubeadmFile?["initial-cluster"] ?? "";
         string[] expected =
-            [.. configured.Concat(Others(EtcdClusterMember.ListOf(listedByKubeadm)).Take(ClaimedHost.MaxPerHost)).Select(e => e.Host!)];
+            [.. configured.Concat(Others(EtcdClusterMember.ListOf(listedByKubeadm)).Take(MostHosts.MaxAddresses)).Select(e => e.Host!)];
         PeerAnswer[] answers = await survey.AskPeersAsync(start, [.. expected.Union(strangers)], cancellationToken);
         await connecting;
         FoundList? better = Better(own, answers.Select(ListOf));

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Import;
 internal sealed class RefreshedCertificates(
     StagingFolder folder, IReadOnlyDictionary<string, SurveyedHost> hosts, RefreshClaims claims, DateTimeOffset now)
 {
-    private PlacedCertificate? StagedCa => field ??= StagedMember.ReadCertificate(folder, folder.CaCertificatePath);
+    private PlacedCertificate? StagedCa => field ??= StagedMember.ReadCa(folder);
 
     // The hosts have the old CA, the new CA or both, and only the rotation may decide between them.
     private bool IsRotating => hosts.Values.Any(host => host.Operations.Any(record => record.Kind == OperationKind.CaRotation))

@@ -33,7 +33,7 @@ internal sealed class StartSearch(
 
         // A node keeps etcd's certificates after a migration, so its API server decides whether it should have a member.
         ApiServerFacts server = await session.QueryAsync(ApiServerFacts.Query, cancellationToken);
-        MemberUrl[] urls = [.. server.Servers.Select(MemberUrl.Parse).OfType<MemberUrl>().Take(ClaimedHost.MaxPerHost)];
+        MemberUrl[] urls = [.. server.Servers.Select(MemberUrl.Parse).OfType<MemberUrl>().Take(MostHosts.MaxAddresses)];
         if (own is not null && (urls is [] || urls.Any(url => url.IsLocal || url.Host == MemberUrl.Parse(own.PeerUrl ?? "")?.Host)))
         {
             return survey.Add(own);
@@ -70,12 +70,12 @@ internal sealed class StartSearch(
             .Where(entry => entry.Name.Length > 0 && !entry.HasDefaultUrl).ToArray() is [_, ..] listed
             ? listed
             : urls.Where(url => !url.IsLocal).Select(url => EtcdClusterMember.At(url.Host, url.ToString()));
-        EtcdMember[] hosts = [.. entries.Take(ClaimedHost.MaxPerHost).Select(guessHost)];
+        EtcdMember[] hosts = [.. entries.Take(MostHosts.MaxAddresses).Select(guessHost)];
         await survey.InspectAsync(hosts, cancellationToken);
         if (survey.Hosts.MaxBy(host => host.IsEtcdRunning) is not { } start)
         {
             Exception? failure = hosts.Select(host => survey.FailureAt(host.Address)).FirstOrDefault();
-            throw failure is EtcdSshHostKeyException
+            throw failure is EtcdSshHostKeyException or EtcdSshException { Id: EtcdError.PasswordSharingUnconfirmed }
                 ? failure
                 : new EtcdHostException(
                     EtcdError.ApiServerEtcdNotFound, session.HostName, string.Join(", ", server.Servers), failure?.Message ?? "no answer.");

@@ -84,7 +84,7 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
 
         foreach (string address in topology.HasNoControlPlane() ? [] : objects.ControlPlane.Except(_addresses).ToArray())
         {
-            AddUnreached(address, "the backup names this control plane host, but the topology does not list it.");
+            AddUnreached(address, "the backup names this control plane host (unverified), but the topology does not list it.");
         }
 
         if (objects.HasKubernetes && topology.ControlPlane is null && _addresses.Count == 0)

@@ -124,7 +124,8 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         }
         catch (EtcdCertificateException)
         {
-            return await HostCredentials.FindAsync(context.Hosts, context.Topology with { Members = state.Members }, cancellationToken);
+            EtcdTopology reachable = context.Topology with { Members = state.Members };
+            return await HostCredentials.FindAnyAsync(context.Hosts, reachable, cancellationToken);
         }
     }
 

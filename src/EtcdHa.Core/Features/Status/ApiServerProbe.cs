@@ -73,7 +73,7 @@ internal sealed class ApiServerProbe(
     // The usual endpoints need no name resolution on the host.
     private async Task<ApiServerEndpoint[]> ResolveAsync(IReadOnlyList<string> urls, CancellationToken cancellationToken)
     {
-        urls = [.. urls.Take(ClaimedHost.MaxPerHost)];
+        urls = [.. urls.Take(MostHosts.MaxAddresses)];
         ApiServerEndpoint[] plain = [.. urls.Select(url => new ApiServerEndpoint(url, Topology.Members.FirstOrDefault(m => IsAt(m, url))))];
         if (plain.All(endpoint => endpoint.Member is not null))
         {

@@ -11,10 +11,7 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>
-/// Checks the control plane hosts: those that the topology lists, the members' hosts with an API server, and those that etcd's data
-/// names. Changes nothing.
-/// </summary>
+/// <summary>Checks the listed control plane hosts, and the members' hosts with an API server. Changes nothing.</summary>
 internal sealed class ControlPlaneReader(
     EtcdTopology topology, SshAccess ssh, EtcdClusterClient etcd, FactLimits limits, TimeProvider clock)
 {
@@ -29,15 +26,13 @@ internal sealed class ControlPlaneReader(
         ControlPlaneCheck[] listed = await Task.WhenAll(topology.ControlPlaneHosts().Select(target => CheckAsync(target, isListed: true)));
         ClusterFacts facts = await reading;
         ControlPlaneCheck[] others = await Task.WhenAll(Unlisted(facts, listed).Select(target => CheckAsync(target, isListed: false)));
-
-        // etcd's data can name one host by two addresses.
-        return facts with { ControlPlane = [.. listed, .. others.DistinctBy(host => string.Join(' ', host.Addresses.Order()))] };
+        return facts with { ControlPlane = [.. listed, .. others] };
 
         async Task<ControlPlaneCheck> CheckAsync(EtcdSshTarget target, bool isListed)
         {
             EtcdMember? member = topology.Members.FirstOrDefault(
                 one => one.SshTargetOrDefault() == target || topology.FindControlPlaneHost(one.SshTargetOrDefault()) == target);
-            ControlPlaneCheck host = new(member?.Name ?? (isListed ? target.ToString() : target.HostName), [])
+            ControlPlaneCheck host = new(member?.Name ?? target.ToString(), [])
             {
                 IsListed = isListed,
                 Member = member,
@@ -62,31 +57,21 @@ internal sealed class ControlPlaneReader(
     {
         string[] named = topology.HasNoControlPlane() ? [] : [.. facts.Kubernetes?.Addresses ?? []];
         string[] known = [.. listed.SelectMany(host => host.Addresses)];
-        return
-        [
-            .. from host in facts.OwnHosts
+        return from host in facts.OwnHosts
                where host.HasApiServer || host.Node?.HasAdminConfig == true || named.Contains(host.Member.Address)
                where !known.Contains(host.Member.Address)
-               select host.Member.SshTargetOrDefault(),
-            .. named.Except(known).Where(address => !topology.HasMemberAt(address)).Take(ClaimedHost.MaxPerHost)
-                .Select(address => ClaimedHost.At(address, topology).SshTarget!),
-        ];
+               select host.Member.SshTargetOrDefault();
     }
 
     private async Task<ControlPlaneCheck> InspectAsync(
         ControlPlaneCheck host, EtcdSshTarget target, Task<ClusterFacts> reading, CancellationToken cancellationToken)
     {
-        TimeSpan time = host.IsClaimed ? limits.SilentHost : limits.Host;
+        TimeSpan time = limits.Host;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(time);
         try
         {
             ResolvedSshTarget resolved = ssh.Targets.Resolve(target, topology);
-            if (host.IsClaimed && !ClaimedHost.HasKnownKey(resolved))
-            {
-                return host with { Failure = "its SSH host key is not known" };
-            }
-
             await using HostSession session = await HostSession.OpenAsync(ssh.Connector, resolved, run: null, limit.Token);
             host = await WithFilesAsync(host, session, limit.Token);
             var probe = new ApiServerProbe(await reading, host, session, etcd, clock)
@@ -127,7 +112,7 @@ internal sealed class ControlPlaneReader(
             session,
             [
                 OperationRecord.Query, AddressCheck.Addresses, LastIntervention.Query, ObjectListing.FailingTypesQuery,
-                .. Groups.Select(group => group.IsStoppedQuery),
+                KubeadmConfigMap.HasAdminConfig, .. Groups.Select(group => group.IsStoppedQuery),
             ],
             cancellationToken);
         ApiServerFacts server = answer.Of(ApiServerFacts.Query);
@@ -144,6 +129,7 @@ internal sealed class ControlPlaneReader(
             ApiServer = server,
             Addresses = [.. addresses.OfType<string>().Distinct()],
             FailingTypes = answer.Of(ObjectListing.FailingTypesQuery),
+            HasAdminConfig = answer.Of(KubeadmConfigMap.HasAdminConfig),
             IntervenedAt = answer.Of(LastIntervention.Query),
             Stopped = [.. Groups.Where(group => answer.Of(group.IsStoppedQuery))],
             ObjectRestore = answer.Of(OperationRecord.Query).OfType<ObjectRestoreRecord>().FirstOrDefault(),

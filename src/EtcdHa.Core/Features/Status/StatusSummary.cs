@@ -49,6 +49,7 @@ internal static class StatusSummary
             ({ IsLearner: true, Health.MemberId: not null }, _) => "not promoted",
             ({ Health: { MemberId: not null, LeaderId: null } }, _) => "running, no leader",
             ({ Health.MemberId: not null }, _) => "running, unhealthy",
+            ({ Health: null }, not null) => "running, not queried",
             (_, not null) => "running, no answer",
             ({ Health: null }, _) => "unknown",
             _ => entry.Health.IsSlow || facts?.SlowHosts.Contains(member) == true ? "no answer in time" : "unreachable",

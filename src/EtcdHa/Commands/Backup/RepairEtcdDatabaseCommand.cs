@@ -127,8 +127,9 @@ public sealed class RepairEtcdDatabaseCommand : AsyncCmdlet
     {
         EtcdTopology topology = TopologyStore.Resolve(Topology!, _staging);
         using SshConnectionLease connections = SshConnectionLease.Unshared();
+        ListedHosts connector = connections.Connector(pipeline, ListedHosts.NamesIn(topology));
         await using ClusterWork cluster = new(
-            topology, topology.Members, _staging, HostFanOut.DefaultThrottleLimit, Activity, pipeline, connections.Connector(pipeline),
+            topology, topology.Members, _staging, HostFanOut.DefaultThrottleLimit, Activity, pipeline, connector,
             SshParameters.Targets(Credential, SudoPassword, KeyPassphrase));
         return await repair.OfMemberAsync(cluster.Context, MemberOf(topology), Source, cancellationToken);
     }

@@ -204,7 +204,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
             EtcdTopology topology = TopologyStore.Resolve(Topology, _staging);
             using SshConnectionLease connections = SshConnectionLease.Unshared();
-            ISshConnector connector = connections.Connector(pipeline);
+            ListedHosts connector = connections.Connector(pipeline, ListedHosts.NamesIn(topology));
             await using var cluster =
                 new ClusterWork(topology, topology.Members, _staging, ThrottleLimit, "Querying members", pipeline, connector, targets);
             ClusterView view = await cluster.Context.ObserveAsync([], cancellationToken);

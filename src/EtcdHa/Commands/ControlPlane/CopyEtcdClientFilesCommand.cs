@@ -99,6 +99,8 @@ public sealed class CopyEtcdClientFilesCommand : GuideCommand
     // Every cluster in the pipeline would use the hosts that the parameters specify.
     private protected override bool IsSequential => SshTarget is not null;
 
+    private protected override IEnumerable<string?> NamedHosts => SshTarget?.Select(host => host.HostName) ?? [];
+
     private protected override string Activity => "Copying client files";
 
     // The control plane needs only one client certificate, so only that of the first selected member is copied.

@@ -87,6 +87,11 @@ public abstract class ClusterCommand : MemberCommand
     /// <summary>Whether clusters must be processed one at a time, because a parameter specifies one host or file for all of them.</summary>
     private protected virtual bool IsSequential => false;
 
+    /// <summary>
+    /// The hosts outside the topology that parameters name, with null for a parameter that is not set. The cmdlet can log in to no other.
+    /// </summary>
+    private protected virtual IEnumerable<string?> NamedHosts => [];
+
     /// <inheritdoc/>
     protected override void BeginProcessing()
     {
@@ -147,7 +152,10 @@ public abstract class ClusterCommand : MemberCommand
             .. from work in members
                group work.Member by (work.Topology, work.StagingPath) into chosen
                let topology = chosen.Key.Topology
-               select new FleetCluster(topology, [.. topology.Members.Where(chosen.Contains).Union(chosen)], chosen.Key.StagingPath),
+               select new FleetCluster(topology, [.. topology.Members.Where(chosen.Contains).Union(chosen)], chosen.Key.StagingPath)
+               {
+                   NamedHosts = [.. NamedHosts.OfType<string>()],
+               },
         ];
         var fleet = new Fleet(pipeline, Activity, Options, Connections, Targets);
         if (await fleet.RunAsync(clusters, ProcessClusterAsync, cancellationToken) > 0)
@@ -157,7 +165,7 @@ public abstract class ClusterCommand : MemberCommand
     }
 
     private async Task ProcessClusterAsync(
-        FleetCluster cluster, IPipeline pipeline, ISshConnector connector, CancellationToken cancellationToken)
+        FleetCluster cluster, IPipeline pipeline, ListedHosts connector, CancellationToken cancellationToken)
     {
         await using var work = new ClusterWork(
             cluster.Topology, cluster.Members, cluster.StagingPath, ThrottleLimit, Activity, pipeline, connector, Targets);

@@ -24,7 +24,7 @@ internal sealed class ClusterWork(
     int throttleLimit,
     string activity,
     IPipeline pipeline,
-    ISshConnector connector,
+    ListedHosts connector,
     SshTargetResolver targets) : IAsyncDisposable
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);

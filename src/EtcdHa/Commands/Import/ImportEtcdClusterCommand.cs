@@ -18,7 +18,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to
 /// the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same
-/// SSH user, port and settings as the host that you specified.</para>
+/// SSH user, port and settings as the host that you specified. This is the only cmdlet that logs in to hosts that you have not listed or
+/// named. It asks before it sends them a password.</para>
 /// <para>If etcd does not answer, or knows only itself, the cmdlet looks for its peers: in the host's flags and data files, among the hosts
 /// that connect to the peer port, and through the control plane endpoint. It asks them for the member list. If it finds no proof of the
 /// list, it warns, and the topology has memberListGuessed. Get-EtcdCluster then shows the next steps.</para>
@@ -57,6 +58,8 @@ namespace EtcdHa.Commands;
 /// unless the cluster has removed it.</para>
 /// <para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no
 /// longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</para>
+/// <para>With -AddControlPlane, the cmdlet only adds hosts to controlPlane in the topology. It contacts no host, and issues no
+/// certificate.</para>
 /// <para>See about_EtcdHa_TakeOverCluster.</para>
 /// </remarks>
 /// <example>
@@ -75,6 +78,11 @@ namespace EtcdHa.Commands;
 /// <para>Updates etcd.yaml and the etcd-staging folder in the same directory. After a CA rotation, add -IncludeCaKey to copy the new CA
 /// key.</para>
 /// </example>
+/// <example>
+/// <summary>List the control plane hosts</summary>
+/// <code>Import-EtcdCluster ./etcd.yaml -AddControlPlane 10.0.0.10, 10.0.0.11</code>
+/// <para>Adds two hosts to controlPlane in etcd.yaml. Get-EtcdCluster then logs in to them, and checks their API servers.</para>
+/// </example>
 [Cmdlet(VerbsData.Import, "EtcdCluster", SupportsShouldProcess = true, DefaultParameterSetName = ByTopology)]
 [OutputType(typeof(EtcdTopology))]
 public sealed class ImportEtcdClusterCommand : AsyncCmdlet
@@ -83,6 +91,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     private const string ByHost = "Host";
     private const string ByTopology = "Topology";
     private const string RefreshSet = "Refresh";
+    private const string ControlPlaneSet = "ControlPlane";
 
     private readonly List<FleetCluster> _clusters = [];
     private readonly HashSet<string> _builtFolders = [];
@@ -104,6 +113,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = ByTopology)]
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = RefreshSet)]
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = ControlPlaneSet)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology? Topology { get; set; }
 
@@ -135,6 +145,15 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     public SwitchParameter AcceptChanges { get; set; }
 
     /// <summary>
+    /// The hosts to add to controlPlane in the topology, as [user@]host[:port] or objects from New-EtcdSshTarget. Later commands log in to
+    /// them with your passwords, and a renewal gives them a client certificate. So add only hosts that you know to run your API servers.
+    /// </summary>
+    [Parameter(Mandatory = true, ParameterSetName = ControlPlaneSet), ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(SshHostCompleter))]
+    [MadeBy(typeof(NewEtcdSshTargetCommand))]
+    public EtcdSshTarget[]? AddControlPlane { get; set; }
+
+    /// <summary>
     /// The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the
     /// default is ./etcd-staging.
     /// </summary>
@@ -154,7 +173,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     public string? Name { get; set; }
 
     /// <summary>Also copies the CA's private key from the host that has it.</summary>
-    [Parameter]
+    [Parameter(ParameterSetName = ByHost), Parameter(ParameterSetName = ByTopology), Parameter(ParameterSetName = RefreshSet)]
     public SwitchParameter IncludeCaKey { get; set; }
 
     /// <summary>
@@ -167,6 +186,13 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     /// <summary>The password for sudo. The default is the password of -Credential.</summary>
     [Parameter]
     public SecureString? SudoPassword { get; set; }
+
+    /// <summary>
+    /// Sends the SSH password and the sudo password to the hosts that the cmdlet discovers, without asking. A compromised host can name any
+    /// address, so prefer a topology that lists all hosts in a scheduled job.
+    /// </summary>
+    [Parameter]
+    public SwitchParameter SharePassword { get; set; }
 
     /// <summary>The passphrase of encrypted SSH private keys. By default, the cmdlet prompts for it when a key needs one.</summary>
     [Parameter]
@@ -202,6 +228,12 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             string staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
             TopologyRules.RequireValidName(Name);
             EtcdTopology given = Topology ?? KnownOf(SshTarget!, Credential?.UserName);
+            if (AddControlPlane is not null)
+            {
+                AddToControlPlane(TopologyStore.Resolve(given, staging), staging, AddControlPlane);
+                return;
+            }
+
             if (Refresh)
             {
                 TopologyRules.Validate(given);
@@ -248,8 +280,21 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         }
     }
 
+    private void AddToControlPlane(EtcdTopology topology, string staging, EtcdSshTarget[] hosts)
+    {
+        TopologyRules.Validate(topology.WithControlPlaneHosts(hosts));
+        if (this.ConfirmChange($"{topology}", $"Add {string.Join(", ", hosts.AsEnumerable())} to controlPlane"))
+        {
+            WriteObject(TopologyStore.Update(topology, staging, WithHosts, this.Warn));
+        }
+
+        // A copy without the field would otherwise hide the hosts that only the other copy lists.
+        EtcdTopology WithHosts(EtcdTopology copy)
+            => (copy with { ControlPlane = copy.ControlPlane ?? topology.ControlPlane }).WithControlPlaneHosts(hosts);
+    }
+
     private async Task ImportAsync(
-        FleetCluster cluster, IPipeline pipeline, ISshConnector connector, SshTargetResolver targets, CancellationToken cancellationToken)
+        FleetCluster cluster, IPipeline pipeline, ListedHosts connector, SshTargetResolver targets, CancellationToken cancellationToken)
     {
         string staging = cluster.StagingPath;
         await using var work = new ClusterWork(
@@ -257,14 +302,16 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         var etcd = new EtcdHealthClient();
         bool isUnattended = false;
         bool refreshes = Refresh || _builtFolders.Contains(staging);
+        var discovered = new DiscoveredHosts(connector, GetsPassword, ConfirmPasswordAsync);
         ClusterImporter importer = refreshes
             ? new ClusterRefresh(work.Context, etcd)
             {
                 SourceCluster = SourceCluster,
                 ConfirmsMemberList = ConfirmMemberList,
                 Confirm = ConfirmAsync,
+                Discovered = discovered,
             }
-            : new FirstImport(work.Context, etcd) { KubernetesVersion = KubernetesVersion };
+            : new FirstImport(work.Context, etcd) { KubernetesVersion = KubernetesVersion, Discovered = discovered };
         if (await importer.ObserveAsync(cancellationToken) is not { } found)
         {
             return;
@@ -317,6 +364,16 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         }
 
         pipeline.WriteObject(topology);
+
+        bool GetsPassword(EtcdMember member)
+            => (Credential?.Password ?? SudoPassword ?? member.SshTarget?.Password ?? member.SshTarget?.SudoPassword) is not null;
+
+        async Task<bool> ConfirmPasswordAsync(IReadOnlyList<string> hosts)
+        {
+            string question = $"According to the hosts inspected so far, the cluster also has: {TerminalText.List(hosts, hosts.Count)}. "
+                + "A host that gets your SSH or sudo password can use it elsewhere.\nAre these your hosts, and may they get the password?";
+            return SharePassword || await pipeline.AskAsync("Send the password to more hosts", question) == true;
+        }
 
         async Task<bool> ConfirmAsync(IReadOnlyList<RefreshQuestion> questions)
         {

@@ -95,6 +95,8 @@ public sealed class RepairEtcdMemberCommand : ProcedureCommand
     // Every cluster in the pipeline would use the host that the parameters specify.
     private protected override bool IsSequential => Address is not null || SshTarget is not null;
 
+    private protected override IEnumerable<string?> NamedHosts => [Address, SshTarget?.HostName];
+
     private protected override string Activity => "Repairing a member";
 
     private protected override OperationSettings Limits => new() { HealthTimeout = HealthTimeout };

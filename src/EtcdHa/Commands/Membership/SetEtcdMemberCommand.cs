@@ -74,6 +74,8 @@ public sealed class SetEtcdMemberCommand : ProcedureCommand
     // Every cluster in the pipeline would use the host that the parameters specify.
     private protected override bool IsSequential => Address is not null;
 
+    private protected override IEnumerable<string?> NamedHosts => [Address];
+
     private protected override string Activity => NewName is null ? "Moving a member" : "Renaming a member";
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(MembershipRequest.OneOf(members));

@@ -2,6 +2,7 @@ using System.Net;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Migration;
 
@@ -88,6 +89,8 @@ public sealed class MoveEtcdClusterCommand : ProcedureCommand
 
     /// <summary>Hides -ClusterThrottleLimit, because every cluster would use the hosts in -NewMember.</summary>
     public override int ClusterThrottleLimit { get; set; } = 1;
+
+    private protected override IEnumerable<string?> NamedHosts => NewMember.Select(member => member.SshTargetOrDefault().HostName);
 
     private protected override string Activity => "Migrating the cluster";
 

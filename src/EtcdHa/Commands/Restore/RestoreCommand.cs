@@ -5,6 +5,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
@@ -78,6 +79,9 @@ public abstract class RestoreCommand : ProcedureCommand
     /// <summary>The operator's topology; null if it is taken from the backup.</summary>
     private protected EtcdTopology? GivenTopology
         => MyInvocation.BoundParameters.GetValueOrDefault(nameof(Topology)) is null ? null : Topology;
+
+    // A restore on new hosts checks that the old ones no longer have a member.
+    private protected override IEnumerable<string?> NamedHosts => _request?.Original is { } original ? ListedHosts.NamesIn(original) : [];
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(members);
 

@@ -26,8 +26,9 @@ namespace EtcdHa.Commands;
 /// listed with the reason.</para>
 /// <para>The cmdlet checks that Kubernetes can use the cluster. On each control plane host, it sends read-only requests with kubectl, and
 /// compares the API server's cache with etcd. After a bad answer, it names the first broken link: the process, --etcd-servers, the
-/// connection or a certificate. It checks the hosts under controlPlane in the topology, and those that etcd's data names if their host keys
-/// are already known. With an empty controlPlane list, it ignores the hosts that the data names.</para>
+/// connection or a certificate. It logs in only to the members' hosts and to the hosts under controlPlane in the topology. It shows the
+/// addresses of other API servers that etcd's data names, with the command that lists them. If Kubernetes has used the cluster and no API
+/// server does now, the state is not Ok, unless the controlPlane list is empty.</para>
 /// <para>With -Detailed, the cmdlet also compares each host's files with the topology, determines the pending changes, and compares the
 /// kubelet versions and image digests of the hosts. Its view also has everything that the default view only counts. Pipe that
 /// result to Export-EtcdStatus -Format Html for a report.</para>

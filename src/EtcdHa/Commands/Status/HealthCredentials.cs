@@ -18,7 +18,8 @@ internal sealed class HealthCredentials(EtcdClientIdentity client, string? caPat
         catch (EtcdCertificateException e) when (e.Id == EtcdError.ClientCertificateMissing && IsOnHosts(work))
         {
             string? only = client == EtcdClientIdentity.Healthcheck ? null : KubeadmCertificates.ApiServerClientName;
-            return await HostCredentials.RequireAsync(hosts, work.Topology, e, cancellationToken, only);
+            return await HostCredentials.RequireAsync(
+                hosts, work.Topology, StagedMember.ReadCa(new(work.StagingPath)), e, cancellationToken, only);
         }
     }
 

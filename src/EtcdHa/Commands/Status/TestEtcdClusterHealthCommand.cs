@@ -207,7 +207,8 @@ public sealed class TestEtcdClusterHealthCommand : MemberCommand
         // Piped members can arrive in any order.
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
-        using SilentHosts connector = new(Connections.Connector(pipeline));
+        IEnumerable<string> listed = members.SelectMany(work => ListedHosts.NamesIn(work.Topology));
+        using SilentHosts connector = new(Connections.Connector(pipeline, From is null ? listed : listed.Append(From.HostName)));
         SshTargetResolver targets = SshParameters.Targets(Credential, SudoPassword, KeyPassphrase);
         var route = new EtcdRoute(connector.ForOptionalHosts(), targets)
         {

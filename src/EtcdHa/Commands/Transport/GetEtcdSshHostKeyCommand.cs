@@ -96,7 +96,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     {
         var resolver = new SshTargetResolver(SshEnvironment.Current());
         using SshConnectionLease connections = SshConnectionLease.Unshared();
-        ISshConnector hops = connections.Connector(pipeline);
+        ISshConnector hops = connections.Connector(pipeline, hosts: []);
         await HostFanOut.RunAsync(
             pipeline,
             "Getting SSH host keys",

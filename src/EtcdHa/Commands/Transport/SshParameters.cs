@@ -54,8 +54,9 @@ internal static class SshParameters
         new(SshEnvironment.Current(), new SshSecrets(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase));
 
     /// <summary>Returns a connector that reuses the connections of the pipeline.</summary>
-    public static ISshConnector Connector(this SshConnectionLease connections, IPipeline pipeline)
-        => connections.CreateConnector(hops => connections.Opener(pipeline, hops));
+    /// <param name="hosts">The hosts that the operator has listed or named. The connector refuses all others.</param>
+    public static ListedHosts Connector(this SshConnectionLease connections, IPipeline pipeline, IEnumerable<string> hosts)
+        => new(connections.CreateConnector(hops => connections.Opener(pipeline, hops)), hosts);
 
     /// <summary>Returns a connector that opens new connections, and asks the operator about unknown host keys.</summary>
     public static ISshConnector Opener(this SshConnectionLease connections, IPipeline pipeline, ISshConnector hops)

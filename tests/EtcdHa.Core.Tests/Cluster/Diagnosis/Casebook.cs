@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
@@ -49,7 +50,8 @@ internal static class Casebook
             External(Up, Up, Exited), host => host with { Etcd = host.Etcd with { DataIds = Healthy.Hosts[1].Etcd.DataIds } }),
         ["member: learner"] = () => External(Up, Up, Up with { Role = Role.Learner }),
         ["member: removed with etcdctl"] = () => External(Up, Up, Up with { Role = Role.Removed }),
-        ["member: added with etcdctl"] = WithStranger,
+        ["member: added with etcdctl"] = () => WithStranger(name: "infra9"),
+        ["member: a failed join"] = () => WithStranger(name: null),
         ["member: host of another cluster"] = () => External(Up, Up, Up with { Data = Data.Foreign }),
 
         ["quorum: all members have exited"] = () => External(Exited, Exited, Exited),
@@ -59,6 +61,10 @@ internal static class Casebook
             Etcd = host.Etcd with { Own = Healthy.Hosts[0].Etcd.Own },
             StoredMembers = new([Healthy.Snapshots[0].Content.Members[0], new("2", "") { PeerUrls = ["https://10.0.0.7:2380"] }], []),
         }),
+        ["quorum: only a reinstalled host has a client key"]
+            = () => WithoutTrustedKey(External(Up with { Data = Data.Foreign }, Dead, Dead)),
+        ["quorum: only the configuration of a wiped member names its peer"]
+            = () => External(Wiped).WithHosts(host => host with { KubeadmConfig = "initial-cluster: infra1=https://10.0.0.7:2380" }),
         ["quorum: two dead hosts"] = () => External(Up, Dead, Dead),
         ["quorum: two dead stacked nodes"] = () => Stacked(Up, Dead, Dead),
         ["quorum: two dead services"] = () => Service(External(Dead, Dead, Up)),
@@ -155,7 +161,7 @@ internal static class Casebook
             host => host with { Etcd = WithManifest(host.Etcd, "--data-dir=/var/lib/etcd", "--data-dir=/restored") }),
         ["import: the data of services was not inspected"] = () => Assumed(Service(External(Blank, Blank, Blank))),
         ["import: kubeadm init on an etcd host"] = () => WithFirstHost(
-            Healthy with { Kubernetes = new(HasData: true, ["10.0.0.6"], [], []) },
+            Healthy with { Kubernetes = new(HasData: true, ["10.0.0.6"], []) },
             host => host with { HasApiServer = true, OverridingDropIn = "/etc/systemd/system/kubelet.service.d/20-etcd.conf" }),
         ["healthy: an outdated kubeadm file"] = () => WithFirstHost(Healthy, host => host with
         {
@@ -303,10 +309,21 @@ internal static class Casebook
         ]
         select new HostCause(id, Healthy.Topology.Members[2], $"the evidence of {id}", $"The remedy for {id}.", []));
 
-    private static ClusterFacts WithStranger()
+    private static ClusterFacts WithoutTrustedKey(ClusterFacts facts)
+    {
+        var error = new EtcdCertificateException(EtcdError.ClientCertificateUntrusted, "the CA in the staging folder");
+        return facts.With(ClusterView.NotQueried(facts.Topology, error.Message)) with { EtcdFailure = error };
+    }
+
+    private static ClusterFacts WithStranger(string? name)
     {
         EtcdQuorumMember stranger =
-            Healthy.Quorum.Members[2] with { Name = "infra9", Id = "9", Member = null, PeerUrls = ["https://10.0.0.9:2380"] };
+            Healthy.Quorum.Members[2] with { Name = name ?? "9", Id = "9", Member = null, PeerUrls = ["https://10.0.0.9:2380"] };
+        if (name is null)
+        {
+            stranger = stranger with { IsLearner = true, ServingState = EtcdServingState.Unknown, Health = null };
+        }
+
         return Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = [.. Healthy.Quorum.Members, stranger] } });
     }
 

@@ -17,7 +17,7 @@ internal static class KubernetesCases
     private const string Address = "10.0.0.20";
     private const string Balancer = "https://etcd.example:2379";
 
-    private static readonly KubernetesUse Used = new(HasData: true, [Address], [Address], [Address]);
+    private static readonly KubernetesUse Used = new(HasData: true, [Address], [Address]);
     private static readonly KubernetesUse Idle = Used with { Leases = [] };
 
     private static readonly ApiServerFacts Running = new(
@@ -32,9 +32,9 @@ internal static class KubernetesCases
         ["healthy: before kubeadm init"] = () => With(KubernetesUse.None, Host(Absent, answers: null)),
         ["healthy: behind a load balancer"] = () => With(Used, Host(Running, Behind(isOfCluster: true))),
         ["healthy: an API server that keeps no lease"] = () => With(Idle, Host(Running, Working)),
-        ["healthy: an API server with an unknown host key"] = () => With(Used, Unknown),
+        ["healthy: an API server that the topology does not list"] = () => With(Used),
+        ["healthy: an API server on a member's host is not listed"] = () => With(Used, OnMember(Host(Running, Working))),
         ["healthy: a drill"] = () => With(Idle) with { Topology = Healthy.Topology with { ControlPlane = [] } },
-        ["healthy: a copy that names the original's API server"] = () => With(Idle, Claimed(Host(Running, Behind(isOfCluster: false)))),
         ["healthy: elections during restarts"] = () => Logging([.. Elections(), .. Every(LogEventKind.Start, 5)]),
         ["healthy: one restart"] = () => Logging(Restart(60)),
         ["healthy: a stranger's certificate is rejected"] = () => Logging(Rejections("10.9.9.9")),
@@ -56,15 +56,21 @@ internal static class KubernetesCases
                 ],
             },
 
-        ["kubernetes: no lease, and no login"] = () => With(Idle, Unknown),
+        ["kubernetes: no lease, and an unlisted host"] = () => With(Idle),
+        ["kubernetes: no lease, and no address"] = () => With(Idle with { Endpoints = [] }),
+        ["kubernetes: no lease, and several unlisted hosts"] = () => With(Idle with { Endpoints = [Address, "10.0.0.21"] }),
+        ["kubernetes: no lease, and a member's API server uses another etcd"]
+            = () => With(Idle, OnMember(Host(Running, Behind(isOfCluster: false)))),
+        ["kubernetes: one of two manifests was moved away"] = () => With(
+            Used with { Leases = ["10.0.0.21"] }, Host(Absent, answers: null) with { HasAdminConfig = true }),
         ["kubernetes: the manifest was moved away"] = () => With(Idle, Host(Absent, answers: null)),
         ["kubernetes: the kubelet is stopped"] = () => With(Idle, Host(Exited with { IsKubeletRunning = false }, Down)),
         ["kubernetes: old endpoints"] = () => With(Idle, Host(Exited, OldEndpoints)),
-        ["kubernetes: old endpoints on an unlisted host"] = () => With(Used, Claimed(Host(Exited, OldEndpoints))),
+        ["kubernetes: old endpoints on an unlisted host"] = () => With(Used, OnMember(Host(Exited, OldEndpoints))),
         ["kubernetes: a closed client port"]
             = () => With(Idle, Host(Exited, Down with { Endpoints = [Working.Endpoints[0] with { Error = "no answer within 5 s" }] })),
         ["kubernetes: an expired client certificate"]
-            = () => With(Idle, Claimed(Host(Exited, Down)) with { Certificates = [Client(EtcdCertificateState.Expired, "expired")] }),
+            = () => With(Idle, Host(Exited, Down) with { Certificates = [Client(EtcdCertificateState.Expired, "expired")] }),
         ["kubernetes: no broken link"] = () => With(Idle, Host(Exited, Down with { LastErrors = "unknown flag: --typo" })),
         ["kubernetes: a dead control plane endpoint"] = ()
             => With(Used, Host(Running, Working with { EndpointError = "no route to host" })),
@@ -89,7 +95,7 @@ internal static class KubernetesCases
             new() { VolumesAtRisk = 0, UnlistableTypes = ["secrets"], Unreadable = [ObjectKey.Below("secrets", "shop/db")!] },
             Down with { Problem = "informer-sync failed" }),
         ["hold: the control plane is unknown"] = ()
-            => With(Used, Unknown).WithHosts(host => host with { Operations = [new(OperationKind.ControllerHold)] }),
+            => With(Used).WithHosts(host => host with { Operations = [new(OperationKind.ControllerHold)] }),
 
         ["log: a slow disk"] = () => Logging(Every(LogEventKind.SlowSync, 6, "6.01s")),
         ["log: frequent elections"] = () => Logging(Elections()),
@@ -109,8 +115,6 @@ internal static class KubernetesCases
 
     private static ApiServerAnswers OldEndpoints => Down with { Endpoints = [new("https://10.0.0.5:2379", null) { Error = "no route" }] };
 
-    private static ControlPlaneCheck Unknown => Claimed(new("", [], "its SSH host key is not known") { Addresses = [Address] });
-
     private static ApiServerAnswers Behind(bool isOfCluster)
         => Working with { Endpoints = [new(Balancer, null) { IsOfCluster = isOfCluster }] };
 
@@ -120,7 +124,8 @@ internal static class KubernetesCases
     private static ClusterFacts Held(ListedObjects objects, ApiServerAnswers? answers = null)
         => With(Used, Host(Running, answers ?? Working) with { Stopped = [StoppedControlPlane.Held], Objects = objects });
 
-    private static ControlPlaneCheck Claimed(ControlPlaneCheck host) => host with { Host = Address, IsListed = false };
+    private static ControlPlaneCheck OnMember(ControlPlaneCheck host)
+        => host with { Host = First.Name, Member = First, IsListed = false, Addresses = [First.Address, Address] };
 
     private static ClusterFacts With(KubernetesUse use, params ControlPlaneCheck[] hosts) => Healthy with
     {

@@ -41,6 +41,20 @@ public sealed class OldPeersTests
         Assert.Equal(("10.0.0.8", false), (peer.Url.Host, peer.MayBeSilent));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_peer_in_a_configuration_may_be_silent_only_if_a_database_has_a_member_list(bool hasList)
+    {
+        ClusterFacts facts = ModelFacts.Of(new([Down]), host => host with
+        {
+            KubeadmConfig = $"initial-cluster: infra1=https://{Peer}:2380",
+            StoredMembers = hasList ? new([MemberAt("1", "https://10.0.0.6:2380")], []) : null,
+        });
+
+        Assert.Equal((Peer, hasList), PeerOf(facts));
+    }
+
     [Fact]
     public void A_drill_a_loopback_url_and_the_snapshot_of_another_cluster_have_no_old_peers()
     {

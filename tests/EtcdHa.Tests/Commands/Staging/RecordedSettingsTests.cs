@@ -93,7 +93,7 @@ public sealed class RecordedSettingsTests : CommandTest
 
         EtcdClusterStatus status = Assert.Single(result.As<EtcdClusterStatus>());
         Assert.False(status.IsControlPlaneChecked);
-        string note = Assert.Single(status.Notes, note => note.Contains("Copy-EtcdClientFiles", StringComparison.Ordinal));
+        string note = Assert.Single(status.Notes, note => note.Contains("-AddControlPlane", StringComparison.Ordinal));
         Assert.Contains(
             "skipped checks", Run($"{Topology} | Get-EtcdCluster -SkipHostCheck | Out-String").Text(), StringComparison.Ordinal);
         Assert.DoesNotContain(note, status.Problems);

@@ -127,6 +127,7 @@ public sealed class RealCauseTests
         Assert.NotNull(Record.Exception(() => joining.KubeadmJoin(_node)));
 
         using var folder = OperatorFolder.Import(lab.Folder, "");
+        Assert.Equal([_node.Name, joining.Name], folder.Succeed("(T).Members.Name").As<string>().Order());
         EtcdFinding[] findings = [.. folder.Succeed("(Get-EtcdCluster ./etcd.yaml).Findings").As<EtcdFinding>()];
         TestContext.Current.TestOutputHelper?.WriteLine(folder.Succeed("Get-EtcdCluster ./etcd.yaml | Out-String -Width 200").Text());
         Assert.Equal((PortBlocked, _node.Name), (findings[0].Id, findings[0].Members.Single()));

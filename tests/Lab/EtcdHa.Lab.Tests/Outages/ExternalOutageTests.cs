@@ -56,9 +56,11 @@ public sealed class ExternalOutageTests
 
         foreach (LabHost host in (LabHost[])[_member, _controlPlane])
         {
-            using OperatorFolder folder = new KubernetesOperator(lab.Folder, _controlPlane) { From = host }.Import();
+            KubernetesOperator colleague = new(lab.Folder, _controlPlane) { From = host };
+            using OperatorFolder folder = colleague.Import();
             KubernetesOperator.RequireOk(folder);
-            Assert.Equal([$"{_controlPlane.Address}: ready"], KubernetesOperator.ReadStatus(folder).ApiServers);
+            Assert.Equal([$"{_controlPlane.Address}: ready"], colleague.ReadStatusWithControlPlane(folder).ApiServers);
+            KubernetesOperator.RequireOk(folder);
         }
 
         owner.Succeed($"T | Restart-EtcdMember -Member {_member} -AllowQuorumLoss");

@@ -47,11 +47,24 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
         return folder;
     }
 
-    /// <summary>Returns the problems of the first status.</summary>
+    /// <summary>Reads the status. If it offers to list the control plane host, runs that one command, and reads the status again.</summary>
+    public EtcdClusterStatus ReadStatusWithControlPlane(OperatorFolder folder)
+    {
+        EtcdClusterStatus status = ReadStatus(folder);
+        if (status.Findings.SelectMany(f => f.Actions).FirstOrDefault(a => a.Parameters.ContainsKey("AddControlPlane")) is not { } list)
+        {
+            return status;
+        }
+
+        Perform(folder, list);
+        return ReadStatus(folder);
+    }
+
+    /// <summary>Returns the problems of the first status that has checked the control plane.</summary>
     public EtcdFindingId[] Rescue()
     {
         using OperatorFolder folder = Import();
-        EtcdClusterStatus status = ReadStatus(folder);
+        EtcdClusterStatus status = ReadStatusWithControlPlane(folder);
         EtcdFindingId[] first = [.. Problems(status).Select(finding => finding.Id)];
         for (int count = 0; Problems(status).Any(); count++)
         {
@@ -79,7 +92,8 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
     {
         if (step.Command.Length > 0)
         {
-            ScriptResult result = folder.Run($". {{ {step.Command} }} | Out-String -Width 200", TimeSpan.FromMinutes(8));
+            string command = step.Command.Replace("<control plane host>", controlPlane?.Address, StringComparison.Ordinal);
+            ScriptResult result = folder.Run($". {{ {command} }} | Out-String -Width 200", TimeSpan.FromMinutes(8));
             string errors = string.Join('\n', result.Errors);
             TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', [.. result.Output, .. result.Warnings, errors]));
             Assert.True(errors.Length == 0 || (ExpectedError is { } words && errors.Contains(words, StringComparison.Ordinal)), errors);

@@ -22,6 +22,11 @@ internal sealed record ResolvedSshTarget(
     string? HostKeyFingerprint,
     TimeSpan ConnectTimeout)
 {
+    /// <summary>The host as the topology or a parameter names it. ssh_config may map it to another <see cref="HostName"/>.</summary>
+    public string Name { get; init; } = HostName;
+
+    public bool IsJumpHost { get; init; }
+
     /// <summary>The name to look up in known_hosts instead of the host and port (ssh_config(5), HostKeyAlias); null for no alias.</summary>
     public string? HostKeyAlias { get; init; }
 

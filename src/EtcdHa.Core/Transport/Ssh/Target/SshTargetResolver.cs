@@ -75,6 +75,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             policy == EtcdHostKeyPolicy.Pinned ? Fingerprint(own.HostKeyFingerprint, subject) : null,
             connectTimeout > LeastConnectTimeout ? connectTimeout : LeastConnectTimeout)
         {
+            Name = own.HostName,
             HostKeyAlias = config.HostKeyAlias,
             RevokedHostKeysFiles = [.. config.HostKeyFiles("RevokedHostKeys") ?? []],
             HashKnownHosts = config.HashKnownHosts ?? false,
@@ -109,7 +110,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             }
 
             EtcdSshTarget named = hop with { ConfigFile = hop.ConfigFile ?? own.ConfigFile, JumpHost = i == 0 ? hop.JumpHost : [] };
-            ResolvedSshTarget resolved = Resolve(named, forHops, given, hop, path);
+            ResolvedSshTarget resolved = Resolve(named, forHops, given, hop, path) with { IsJumpHost = true };
             foreach (ResolvedSshTarget next in (ResolvedSshTarget[])[.. resolved.JumpHosts, resolved with { JumpHosts = [] }])
             {
                 chain.Add(next);

@@ -24,7 +24,7 @@ internal sealed class Fleet(
     private int _incomplete;
 
     /// <summary>Processes one cluster. All output must go to the given pipeline.</summary>
-    public delegate Task Work(FleetCluster cluster, IPipeline pipeline, ISshConnector connector, CancellationToken cancellationToken);
+    public delegate Task Work(FleetCluster cluster, IPipeline pipeline, ListedHosts connector, CancellationToken cancellationToken);
 
     /// <summary>Processes all clusters, and waits until the work on every started cluster has finished.</summary>
     /// <returns>The number of clusters that were skipped or ended with an exception.</returns>
@@ -37,7 +37,7 @@ internal sealed class Fleet(
         ISshConnector shared = jumpHosts is null ? connections.CreateConnector(CreateOpener) : jumpHosts.CreateConnector(CreateOpener);
         if (clusters is [{ } only])
         {
-            await work(only, pipeline, shared, cancellationToken);
+            await work(only, pipeline, new(shared, only.Hosts()), cancellationToken);
             return 0;
         }
 
@@ -95,7 +95,8 @@ internal sealed class Fleet(
             try
             {
                 using SshConnectionPool? pool = keepsConnections ? null : new();
-                await work(clusters[index], own, pool?.CreateConnector(_ => SharedOpener()) ?? shared, cancellationToken);
+                ISshConnector connector = pool?.CreateConnector(_ => SharedOpener()) ?? shared;
+                await work(clusters[index], own, new(connector, clusters[index].Hosts()), cancellationToken);
             }
             catch (ClusterSkippedException)
             {

@@ -217,6 +217,8 @@ public sealed class SshConnectionPoolTests
             nameof(ResolvedSshTarget.SudoPassword) => (Target with { SudoPassword = new() }, true),
             nameof(ResolvedSshTarget.SudoMode) => (Target with { SudoMode = EtcdSudoMode.None }, true),
             nameof(ResolvedSshTarget.CommandTimeout) => (Target with { CommandTimeout = TimeSpan.FromSeconds(1) }, true),
+            nameof(ResolvedSshTarget.Name) => (Target with { Name = "alias" }, true),
+            nameof(ResolvedSshTarget.IsJumpHost) => (Target with { IsJumpHost = true }, true),
             nameof(ResolvedSshTarget.Notices) => (Target with { Notices = ["x"] }, true),
             _ => throw new InvalidOperationException($"SshTargetComparer and this test do not know {property}."),
         };

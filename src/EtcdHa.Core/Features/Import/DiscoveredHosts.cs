@@ -1,0 +1,59 @@
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Transport.Ssh.Connections;
+
+namespace EtcdHa.Core.Features.Import;
+
+/// <summary>
+/// Lets an import log in to the hosts that other hosts name. A compromised host can name any address, so a password goes to such a host
+/// only if the operator agrees.
+/// </summary>
+/// <param name="getsPassword">Checks whether a login to the member's host would have an SSH password or a sudo password.</param>
+/// <param name="confirm">Asks whether these hosts may get the password.</param>
+internal sealed class DiscoveredHosts(
+    ListedHosts listed, Func<EtcdMember, bool> getsPassword, Func<IReadOnlyList<string>, Task<bool>> confirm)
+{
+    private readonly Dictionary<string, Task<bool>> _answers = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Asks one question about all hosts that need an answer and have none yet.</summary>
+    /// <returns>The members whose hosts the operator has declined.</returns>
+    public async Task<IReadOnlyList<EtcdMember>> AdmitAsync(IEnumerable<EtcdMember> members)
+    {
+        ILookup<bool, EtcdMember> discovered = members.Where(member => !listed.Contains(NameOf(member))).ToLookup(getsPassword);
+        listed.Add(discovered[false].Select(NameOf));
+        Task<bool>[] answers = AnswersFor([.. discovered[true].Select(NameOf)]);
+        List<EtcdMember> declined = [];
+        foreach ((EtcdMember member, Task<bool> answer) in discovered[true].Zip(answers))
+        {
+            if (await answer)
+            {
+                listed.Add([NameOf(member)]);
+            }
+            else
+            {
+                declined.Add(member);
+            }
+        }
+
+        return declined;
+    }
+
+    private static string NameOf(EtcdMember member) => member.SshTargetOrDefault().HostName;
+
+    private Task<bool>[] AnswersFor(string[] names)
+    {
+        lock (_answers)
+        {
+            string[] unasked = [.. names.Distinct().Where(name => !_answers.ContainsKey(name))];
+            if (unasked.Length > 0)
+            {
+                Task<bool> answer = confirm(unasked);
+                foreach (string name in unasked)
+                {
+                    _answers[name] = answer;
+                }
+            }
+
+            return [.. names.Select(name => _answers[name])];
+        }
+    }
+}
