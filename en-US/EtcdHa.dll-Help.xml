@@ -10094,6 +10094,8 @@
     </command:details>
     <maml:description>
       <maml:para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private key must match the certificate. kubeadm does not check these requirements.</maml:para>
+      <maml:para>Every client certificate from this CA has full access to etcd, including all Secrets. Use a subordinate CA for each cluster, and never a CA that also signs for other systems. See about_EtcdHa_TrustedCas.</maml:para>
+      <maml:para>If the file has a chain, etcd trusts only one certificate: the one that matches the key, or else the lowest of the chain. A warning names the others. If several certificates qualify, the cmdlet refuses. If the staging folder is that of an existing cluster that already trusts the CA, the cluster's other CAs stay trusted too.</maml:para>
       <maml:para>If you omit -KeyPath and -Key, the CA is treated as an external CA. You must then have the members' certificates signed outside EtcdHa.</maml:para>
     </maml:description>
     <command:syntax>
@@ -10102,7 +10104,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="Path, CaPath">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format.</maml:para>
+            <maml:para>The path of the CA certificate, in PEM format. The file may also have the chain.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10186,7 +10188,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="Path, CaPath">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of the CA certificate, in PEM format.</maml:para>
+            <maml:para>The path of the CA certificate, in PEM format. The file may also have the chain.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10270,7 +10272,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="Path, CaPath">
         <maml:name>CertificatePath</maml:name>
         <maml:description>
-          <maml:para>The path of the CA certificate, in PEM format.</maml:para>
+          <maml:para>The path of the CA certificate, in PEM format. The file may also have the chain.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>

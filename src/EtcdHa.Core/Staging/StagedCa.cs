@@ -19,12 +19,23 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     private readonly StagingFiles _files = folder.Files;
     private readonly string _certificatePath = folder.CaPath(name, ".crt");
     private readonly string _keyPath = folder.CaPath(name, ".key");
+    private readonly List<string> _importWarnings = [];
 
     /// <summary>The CA certificate, and whether the CA key is in the staging folder.</summary>
     internal sealed record Pair(string CertificatePem, bool HasKey);
 
     /// <summary>Alerts an operator who has imported a CA into another folder.</summary>
     public string CreatedNotice => $"A new CA was created in {folder.CaCertificatePath}, because that staging folder had none.";
+
+    /// <summary>What an import has left out of the operator's file, and who has access.</summary>
+    public IReadOnlyList<string> ImportWarnings => _importWarnings;
+
+    /// <summary>Warns about a chain that was copied into the folder by hand. The status reports it once the cluster exists.</summary>
+    public IEnumerable<string> ChainWarnings(EtcdTopology topology)
+    {
+        CertificateDocument[] further = TrustedCas.Further(CertificateDocument.ReadAll(_files.ReadText(_certificatePath) ?? ""), []);
+        return further.Length == 0 || IsInUse(topology) ? [] : [FurtherCaWarning(further, hasCluster: false)];
+    }
 
     /// <summary>
     /// Creates the CA if there is none. An existing CA may have another key algorithm than the topology, because it can sign keys of any
@@ -86,14 +97,15 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// <summary>Returns null if the folder has no certificates. Throws if it has member certificates but no CA.</summary>
     public EtcdCertificateAuthority? Find(DateTimeOffset now) => folder.HasCertificates ? Read(now) : null;
 
-    /// <summary>Imports an existing CA. Only the certificates in the file are copied, and the key is written in kubeadm's format.</summary>
-    /// <param name="certificatePath">A PEM file. All its certificates are trusted. The CA is the one that matches the key, or the first one
-    /// if no key is given.</param>
+    /// <summary>Imports an existing CA. The key is written in kubeadm's format.</summary>
+    /// <param name="certificatePath">A PEM file. Only the certificate that matches the key is trusted, or else the lowest of the chain.
+    /// </param>
     /// <param name="keyPath">An unencrypted RSA or ECDSA key in PEM format; null to keep the key out of the staging folder.</param>
     /// <param name="force">Whether to replace a different CA. Its key is deleted if <paramref name="keyPath"/> is null.</param>
-    /// <param name="isInUse">See <see cref="CertificateChecks.CheckCa"/>.</param>
+    /// <param name="isInUse">Whether the file is a cluster's own CA file. All its CAs stay trusted.</param>
     /// <exception cref="EtcdCertificateException">The certificate is not a valid CA, or the file cannot be read
-    /// (<c>CertificateFileUnreadable</c>), or the staging folder already has a different CA (<c>CaAlreadyExists</c>).</exception>
+    /// (<c>CertificateFileUnreadable</c>), or several certificates could be the CA (<c>CaAmbiguous</c>), or the staging folder already has
+    /// a different CA (<c>CaAlreadyExists</c>).</exception>
     public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force, bool isInUse = false)
         => Import(certificatePath, keyPath is null ? null : ReadImportFile(keyPath), keyPath, now, force, isInUse);
 
@@ -104,8 +116,9 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         string certificatePath, byte[]? keyPem, string? keySource, DateTimeOffset now, bool force, bool isInUse = false)
     {
         using PrivateKey? key = StagingFolder.ParseKey(keyPem, out CertificateKey? publicHalf);
-        string certificates = ReadCertificates(certificatePath, keySource, publicHalf, now);
         string? oldCertificate = _files.ReadText(_certificatePath);
+        string file = ReadCertificates(certificatePath, publicHalf);
+        string certificates = isInUse ? file : ChooseCa(file, certificatePath, keySource, publicHalf, oldCertificate);
 
         // The key of an existing cluster's CA must remain importable, because it is needed to replace that CA.
         bool isStaged = Pem.Certificates(certificates)
@@ -123,12 +136,23 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             throw new EtcdCertificateException(EtcdError.CaAlreadyExists, _certificatePath, certificatePath);
         }
 
+        // The clients of an existing cluster may depend on any CA that it trusts.
+        if (!isInUse && isStaged && (!force || HasCluster()))
+        {
+            certificates = HasOtherCertificate() ? SignerFirst(oldCertificate!, pem => pem == certificates) : oldCertificate!;
+        }
+
         bool keyChanged = !keepOldKey && ReplaceKey(key);
         bool certificateChanged = _files.WriteText(_certificatePath, certificates) != EtcdChange.Unchanged;
         EtcdChange status = EtcdChange.Unchanged;
         if (keyChanged || certificateChanged)
         {
             status = oldCertificate is null && oldPublicHalf is null ? EtcdChange.Created : EtcdChange.Updated;
+        }
+
+        if (!isInUse)
+        {
+            _importWarnings.AddRange(WarningsAbout(certificatePath, file, certificates, isNew: !isStaged || certificateChanged));
         }
 
         return Describe(new Pair(certificates, keepOldKey || key is not null), status);
@@ -139,7 +163,9 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     public static string RequireImportable(string certificatePath, string keyPath, DateTimeOffset now)
     {
         using PrivateKey? key = StagingFolder.ParseKey(ReadImportFile(keyPath), out CertificateKey? publicHalf);
-        return ReadCertificates(certificatePath, keyPath, publicHalf, now);
+        string certificates = ReadCertificates(certificatePath, publicHalf);
+        Refuse(CertificateChecks.CheckCa(certificates, publicHalf, now, isInUse: true), certificatePath, keyPath);
+        return certificates;
     }
 
     /// <summary>Loads the CA for signing. Returns null if the CA key is not in the staging folder.</summary>
@@ -242,15 +268,73 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         }
     }
 
-    // Reads and validates a CA file. The certificate of the key comes first in the result.
-    private static string ReadCertificates(string certificatePath, string? keyPath, CertificateKey? key, DateTimeOffset now)
+    private static string ReadCertificates(string path, CertificateKey? key)
+        => SignerFirst(Encoding.UTF8.GetString(ReadImportFile(path)), pem => key is not null && CertificateChecks.IsKeyOf(pem, key));
+
+    private static string SignerFirst(string text, Func<string, bool> isSigner)
+        => string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der)).OrderByDescending(isSigner));
+
+    // Returns the one certificate to trust. If the file has none, it is returned as it is, so that the checks report the reason.
+    private static string ChooseCa(string file, string path, string? keySource, CertificateKey? key, string? staged)
     {
-        string text = Encoding.UTF8.GetString(ReadImportFile(certificatePath));
-        string certificates = string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))
-            .OrderByDescending(pem => key is not null && CertificateChecks.IsKeyOf(pem, key)));
-        Refuse(CertificateChecks.CheckCa(certificates, key, now, isInUse: true), certificatePath, keyPath);
-        return certificates;
+        Dictionary<CertificateDocument, string> pems = [];
+        foreach (string pem in Pem.Certificates(file).Select(der => Pem.Write(Pem.Certificate, der)).Distinct())
+        {
+            if (CertificateDocument.TryRead(pem, out string? problem) is { } certificate)
+            {
+                pems[certificate] = pem;
+            }
+            else if (key is null)
+            {
+                // The damaged certificate may be the lowest.
+                Refuse([new(EtcdError.CertificateUnreadable, problem!)], path, keySource);
+            }
+        }
+
+        CertificateDocument[] candidates = TrustedCas.Candidates([.. pems.Keys], key);
+        if (candidates.Length <= 1)
+        {
+            return candidates.Length == 0 ? file : pems[candidates[0]];
+        }
+
+        // The key of the staged CA must remain importable, even if the cluster trusts two certificates for it.
+        string? signer = CertificateDocument.TryRead(staged ?? "", out _)?.Sha256;
+        if (key is not null && Array.Find(candidates, candidate => candidate.Sha256 == signer) is { } known)
+        {
+            return pems[known];
+        }
+
+        throw new EtcdCertificateException(EtcdError.CaAmbiguous, path, TrustedCas.List(candidates));
     }
+
+    private bool HasCluster() => TopologyStore.FindStaged(folder.Path) is { } topology && IsInUse(topology);
+
+    private IEnumerable<string> WarningsAbout(string path, string file, string staged, bool isNew)
+    {
+        CertificateDocument[] trusted = [.. CertificateDocument.ReadAll(staged).OfType<CertificateDocument>()];
+        CertificateDocument[] leftOut =
+            [.. CertificateDocument.ReadAll(file).OfType<CertificateDocument>().ExceptBy(trusted.Select(ca => ca.Sha256), ca => ca.Sha256)];
+        if (leftOut.Length > 0)
+        {
+            yield return $"These certificates in {path} were left out, because etcd would accept their clients too: "
+                + $"{TrustedCas.List(leftOut)}.";
+        }
+
+        if (isNew || leftOut.Length > 0)
+        {
+            yield return $"{TrustedCas.Access(trusted.Take(1))} Use a CA that signs only for this cluster, such as a subordinate CA.";
+        }
+
+        if (new StagedRotation(folder).CurrentPhase is null && trusted.Length > 1)
+        {
+            yield return FurtherCaWarning(trusted[1..], HasCluster());
+        }
+    }
+
+    private string FurtherCaWarning(CertificateDocument[] further, bool hasCluster)
+        => $"{_certificatePath} has further CAs. {TrustedCas.Access(further)} " + (hasCluster
+            ? "They were kept, because clients may depend on them. See Get-Help about_EtcdHa_TrustedCas."
+            : "To trust only one CA, import that file with Import-EtcdCertificateAuthority -ReplaceCa.");
 
     private static void RequirePem(string path, byte[] bytes)
     {

@@ -41,13 +41,13 @@ public sealed partial class ThirdPartyCertificateTests
     [Theory]
     [InlineData("secp256k1", UnknownCurve)]
     [InlineData("prime256v1", Accepted)]
-    public async Task Import_and_etcd_accept_the_same_extra_certificates_in_a_CA_bundle(string curve, string verdict)
+    public async Task The_staging_folder_and_etcd_accept_the_same_extra_certificates_in_a_CA_bundle(string curve, string verdict)
     {
         string other = File.ReadAllText(await CreateCaAsync(curve: curve) + ".crt");
         string ca = await CreateCaAsync();
         File.AppendAllText(ca + ".crt", other);
 
-        await RequireVerdictAsync(verdict, ca);
+        await RequireVerdictAsync(verdict, ca, isCopiedByHand: true);
     }
 
     [Fact]
@@ -106,7 +106,8 @@ public sealed partial class ThirdPartyCertificateTests
         => await RequireVerdictAsync(Accepted, await CreateCaAsync(), encoding: Encoding.Unicode);
 
     // etcd gets the staged files if the import accepted them, and the original files otherwise.
-    private async Task RequireVerdictAsync(string verdict, string ca, string[]? signing = null, Encoding? encoding = null)
+    private async Task RequireVerdictAsync(
+        string verdict, string ca, string[]? signing = null, Encoding? encoding = null, bool isCopiedByHand = false)
     {
         const string Server = KubeadmCertificates.ServerName;
         var member = new EtcdMember("infra0", _address);
@@ -126,7 +127,15 @@ public sealed partial class ThirdPartyCertificateTests
 
         Exception? refusal = Record.Exception(() =>
         {
-            _staging.Ca.Import(caFile, null, Now, force: false);
+            if (isCopiedByHand)
+            {
+                _staging.Files.WriteText(_staging.CaCertificatePath, File.ReadAllText(caFile));
+            }
+            else
+            {
+                _staging.Ca.Import(caFile, null, Now, force: false);
+            }
+
             Assert.Single(new SignedCertificates(_staging, topology, leaf, Now).Import([member], force: false));
             caFile = _staging.CaCertificatePath;
             leaf = _staging.HostFilePath(member, Server + ".crt");

@@ -183,17 +183,6 @@ public sealed class StagedCaTests : IDisposable
     }
 
     [Fact]
-    public void All_certificates_of_a_bundle_are_kept()
-    {
-        using PemWithKey next = Make.Ca();
-        using PemWithKey old = Make.Ca();
-        Import(next.Pem + old.Pem, Make.KeyText(next));
-
-        Assert.Equal(next.Pem + old.Pem, File.ReadAllText(_staging.CaCertificatePath));
-        Assert.True(_staging.Ca.Read(Make.Now).HasKey);
-    }
-
-    [Fact]
     public void A_CA_may_be_imported_without_its_key_and_the_key_later()
     {
         using PemWithKey source = Make.Ca();

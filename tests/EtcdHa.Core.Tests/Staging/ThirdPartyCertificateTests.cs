@@ -45,21 +45,24 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_bundle_with_a_certificate_that_Go_cannot_parse_is_refused_with_the_reason()
+    public async Task A_certificate_that_Go_cannot_parse_is_left_out_by_an_import_and_refused_in_the_staging_folder()
     {
         string ca = await CreateCaAsync(curve: "secp256k1");
         string unreadable = await File.ReadAllTextAsync(ca + ".crt", TestContext.Current.CancellationToken);
         await CreateCaAsync();
         await File.AppendAllTextAsync(ca + ".crt", unreadable, TestContext.Current.CancellationToken);
 
-        string message = Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message;
+        Import(ca);
+        Assert.Single(Pem.Certificates(await File.ReadAllTextAsync(_staging.CaCertificatePath, TestContext.Current.CancellationToken)));
+        File.Copy(ca + ".crt", _staging.CaCertificatePath, overwrite: true);
+        string message = Assert.Throws<EtcdCertificateException>(() => _staging.Ca.ReadPair(_topology, Now)).Message;
 
         Assert.Contains("secp256k1", message, StringComparison.OrdinalIgnoreCase);
         Wording.Approve(message, "(?i)secp256k1");
     }
 
     [Fact]
-    public async Task The_certificate_that_matches_the_key_is_moved_to_the_front_of_a_CA_bundle()
+    public async Task Only_the_certificate_that_matches_the_key_is_taken_from_a_CA_bundle()
     {
         string ca = await CreateCaAsync();
         string other = await File.ReadAllTextAsync(ca + ".crt", TestContext.Current.CancellationToken);
@@ -69,7 +72,7 @@ public sealed partial class ThirdPartyCertificateTests : IDisposable
 
         Import(ca);
 
-        Assert.Equal(own + other, await File.ReadAllTextAsync(_staging.CaCertificatePath, TestContext.Current.CancellationToken));
+        Assert.Equal(own, await File.ReadAllTextAsync(_staging.CaCertificatePath, TestContext.Current.CancellationToken));
     }
 
     [Fact]

@@ -95,6 +95,17 @@ internal sealed class CertificateDocument
 
     public byte[]? SubjectKeyIdentifier => Extensions.SubjectKeyIdentifier;
 
+    /// <summary>Nobody verifies a root's own signature, so one with an outdated algorithm counts too.</summary>
+    public bool IsSelfSigned
+    {
+        get
+        {
+            using AsymmetricAlgorithm? key = PublicKey();
+            return IssuerName.AsSpan().SequenceEqual(SubjectName)
+                && (key is null || SignatureAlgorithms.Verify(key, SignatureAlgorithm, SignedPart, _signature) != false);
+        }
+    }
+
     /// <summary>Reads the first certificate in PEM text, as kubeadm does. On failure, returns null and describes the problem.</summary>
     public static CertificateDocument? TryRead(string pem, out string? problem)
     {
@@ -116,7 +127,8 @@ internal sealed class CertificateDocument
     /// <summary>The list has null in place of each damaged certificate.</summary>
     public static IReadOnlyList<CertificateDocument?> ReadAll(string pem) => [.. Pem.Certificates(pem).Select(Read)];
 
-    private static CertificateDocument? Read(byte[] der)
+    /// <summary>Returns null if the certificate is damaged.</summary>
+    public static CertificateDocument? Read(byte[] der)
     {
         if (Cache.Count > MaxCacheEntries)
         {
@@ -146,6 +158,10 @@ internal sealed class CertificateDocument
     }
 
     public bool BelongsTo(ReadOnlySpan<byte> publicKeyInfo) => _publicKeyInfo is not null && publicKeyInfo.SequenceEqual(_publicKeyInfo);
+
+    public bool HasKeyOf(CertificateDocument other) => BelongsTo(other._publicKeyInfo);
+
+    public bool IsSignedBy(CertificateDocument ca) => WhyNotSignedBy(ca) is null;
 
     /// <summary>Returns null if the CA is the signer. Checks the issuer name and the signature, but not the validity period.</summary>
     public string? WhyNotSignedBy(CertificateDocument ca) => _signatureChecks.GetOrAdd(ca.Sha256, _ => CheckSignature(ca));

@@ -40,6 +40,9 @@ internal static class KubeadmCertificates
         return new(CaName, CaCommonName, names, [], ServerAuth: false, ClientAuth: false);
     }
 
+    /// <summary>The certificates that etcd itself presents.</summary>
+    public static IReadOnlyList<string> MemberNames { get; } = [ServerName, PeerName];
+
     /// <summary>In the order in which kubeadm creates them.</summary>
     public static IReadOnlyList<string> LeafNames { get; } = [ServerName, PeerName, HealthcheckClientName, ApiServerClientName];
 

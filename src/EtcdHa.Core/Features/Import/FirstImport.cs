@@ -106,8 +106,14 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         }
 
         Warnings.InsertRange(0, [.. FirstTopology.WarningsAbout(topology, own)]);
-        return Result(
-            topology, new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates)), own);
+        ImportedCertificates certificates =
+            new(ca, members.Where(m => m.Host is not null).ToDictionary(m => m.Entry.Name, m => m.Host!.Certificates));
+        if (ImportReport.Access(certificates) is { } access)
+        {
+            Warnings.Add(access);
+        }
+
+        return Result(topology, certificates, own);
 
         HostClaim<SurveyedHost, T>? MostCommon<T>(string setting, IEnumerable<SurveyedHost> hosts, Func<SurveyedHost, T> valueOf)
         {

@@ -25,6 +25,22 @@ internal static class ImportReport
             : $"Later commands use these settings from the hosts. Check them before you change the cluster:\n{Lines(grants)}";
     }
 
+    /// <summary>Returns who has access through the CAs that may sign for other systems too; null if the cluster trusts none.</summary>
+    public static string? Access(ImportedCertificates certificates)
+    {
+        CertificateDocument[] trusted = [.. CertificateDocument.ReadAll(certificates.CaPem).OfType<CertificateDocument>()];
+        IReadOnlyList<CertificateDocument?>[] leafFiles =
+        [
+            .. from files in certificates.MemberCertificates.Values
+               from name in KubeadmCertificates.MemberNames
+               select CertificateDocument.ReadAll(files.GetValueOrDefault(name, "")),
+        ];
+        bool isShared = trusted.Any(ca => !ca.IsSelfSigned) || TrustedCas.Further(trusted, leafFiles).Length > 0;
+        return isShared
+            ? $"{TrustedCas.Access(trusted)} If other systems have such certificates, see Get-Help about_EtcdHa_TrustedCas."
+            : null;
+    }
+
     /// <summary>Returns the changes of a refresh to the topology, as a diff, and to the staged certificates.</summary>
     public static string Changes(EtcdTopology before, ImportedCluster found, StagingFolder folder)
     {

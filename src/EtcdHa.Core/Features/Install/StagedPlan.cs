@@ -47,7 +47,8 @@ internal sealed record StagedPlan(
                 .ToDictionary(m => m.Member.Name),
             ca is null ? [] :
             [
-                .. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. ExpiryWarnings(folder, members, now),
+                .. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. folder.Ca.ChainWarnings(topology),
+                .. ExpiryWarnings(folder, members, now),
             ]);
 
         IReadOnlyList<PlannedFile> Files(EtcdMember member, IReadOnlyList<string> missing)

@@ -11,6 +11,11 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private
 /// key must match the certificate. kubeadm does not check these requirements.</para>
+/// <para>Every client certificate from this CA has full access to etcd, including all Secrets. Use a subordinate CA for each cluster,
+/// and never a CA that also signs for other systems. See about_EtcdHa_TrustedCas.</para>
+/// <para>If the file has a chain, etcd trusts only one certificate: the one that matches the key, or else the lowest of the chain. A
+/// warning names the others. If several certificates qualify, the cmdlet refuses. If the staging folder is that of an existing cluster
+/// that already trusts the CA, the cluster's other CAs stay trusted too.</para>
 /// <para>If you omit -KeyPath and -Key, the CA is treated as an external CA. You must then have the members' certificates signed
 /// outside EtcdHa.</para>
 /// </remarks>
@@ -28,7 +33,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
 
     private readonly HashSet<string> _seen = [];
 
-    /// <summary>The path of the CA certificate, in PEM format.</summary>
+    /// <summary>The path of the CA certificate, in PEM format. The file may also have the chain.</summary>
     [Parameter(Mandatory = true, Position = 0), Alias("Path", "CaPath"), ValidateNotNullOrEmpty]
     public string CertificatePath { get; set; } = "";
 
@@ -80,6 +85,11 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
                 EtcdCertificateAuthority ca = Key is null
                     ? staged.Import(certificate, FilePaths.NewOrNull(this, KeyPath), DateTimeOffset.UtcNow, ReplaceCa)
                     : staged.Import(certificate, SecretText.Utf8(Key), "the value of -Key", DateTimeOffset.UtcNow, ReplaceCa);
+                foreach (string warning in staged.ImportWarnings)
+                {
+                    WriteWarning(warning);
+                }
+
                 WriteVerbose($"{ca.Path}: {ca.Status}");
                 WriteObject(ca with { Topology = Topology });
             }

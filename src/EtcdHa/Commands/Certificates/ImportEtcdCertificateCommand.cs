@@ -121,7 +121,7 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
         }
 
         EtcdMemberCertificate[] imported = [.. accepted.SelectMany(signed => signed.Import(members, Force))];
-        foreach (string warning in accepted.SelectMany(signed => signed.Warnings))
+        foreach (string warning in accepted.SelectMany(signed => signed.Warnings).Concat(staging.Ca.ChainWarnings(topology)))
         {
             pipeline.WriteWarning(warning);
         }

@@ -59,7 +59,9 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
                 pipeline.WriteHost(staging.Ca.CreatedNotice, ThisRun.Command);
             }
 
-            foreach (string warning in CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now))
+            string[] warnings =
+                [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. staging.Ca.ChainWarnings(topology)];
+            foreach (string warning in warnings)
             {
                 pipeline.WriteWarning(warning);
             }

@@ -1,0 +1,54 @@
+using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Lab.Tests;
+
+/// <summary>The CA is a subordinate CA of a company, and arrives in one file with the company's root.</summary>
+[Collection<OwnCluster>]
+public sealed class CompanyCaTests(OwnClusters clusters)
+{
+    private const string Pki = "/etc/kubernetes/pki/etcd";
+
+    [LabFact]
+    [Integration]
+    public void A_cluster_works_with_the_subordinate_CA_alone_and_rejects_another_certificate_of_the_company()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var folder = OperatorFolder.Create(clusters.Reset());
+        var company = new CompanyPki(folder.Path);
+
+        ScriptResult import = folder.Succeed("T | Import-EtcdCertificateAuthority ./chain.crt ./etcd-ca.key");
+        folder.Succeed("T | Install-EtcdCluster -SkipPreflight");
+
+        Assert.All(hosts, host => Assert.False(company.CanLaptopWrite(host)));
+        Wording.Mentions(string.Join('\n', import.Warnings), "CN=Corp Root", "CN=Corp etcd CA", "full access");
+
+        // The status prints curl commands with these options.
+        hosts[0].Root($$"""
+            curl -fsS --cacert {{Pki}}/ca.crt --cert {{Pki}}/peer.crt --key {{Pki}}/peer.key -d '{"key":"L3JlZ2lzdHJ5L3g="}' \
+                https://{{hosts[0].Address}}:2379/v3/kv/deleterange
+            """);
+
+        // The command runs the timer's service once.
+        EtcdBackupSchedule schedule = folder.Succeed("T | Register-EtcdBackupSchedule").As<EtcdBackupSchedule>().Single();
+        Assert.Equal(EtcdBackupScheduleState.Ok, schedule.State);
+        Assert.NotNull(schedule.LastBackup);
+
+        using var colleague = OperatorFolder.Import(folder.Path + "-colleague", "");
+        Wording.Mentions(colleague.ImportWarnings, "CN=Corp etcd CA", "full access");
+    }
+
+    [LabFact]
+    public void A_chain_that_was_staged_by_hand_causes_a_warning_and_a_rotation_removes_it()
+    {
+        using var folder = OperatorFolder.Create(clusters.Reset());
+        var company = new CompanyPki(folder.Path);
+        company.StageChain();
+
+        ScriptResult install = folder.Succeed("T | Install-EtcdCluster -SkipPreflight");
+        Wording.Mentions(string.Join('\n', install.Warnings), "CN=Corp Root", "full access");
+        folder.Succeed("T | Update-EtcdCertificateAuthority");
+
+        Assert.All(LabEnvironment.Hosts(), host => Assert.False(company.CanLaptopWrite(host)));
+    }
+}

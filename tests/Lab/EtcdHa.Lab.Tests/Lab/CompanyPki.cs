@@ -1,0 +1,63 @@
+namespace EtcdHa.Lab.Tests.Lab;
+
+/// <summary>
+/// Files from openssl: a company's root, a subordinate CA for etcd (etcd-ca.crt, etcd-ca.key), both in one file (chain.crt), and an
+/// unrelated client certificate from the root.
+/// </summary>
+internal sealed class CompanyPki
+{
+    private const string Script = """
+        set -eu
+        cd "$1"
+        issue() {
+            name=$1 subject=$2
+            shift 2
+            openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj "/CN=$subject" \
+                -keyout "$name.key" -out "$name.crt" "$@"
+        }
+        issue root 'Corp Root'
+        issue etcd-ca 'Corp etcd CA' -CA root.crt -CAkey root.key
+        issue laptop laptop42 -CA root.crt -CAkey root.key -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=clientAuth
+        cat etcd-ca.crt root.crt > chain.crt
+        """;
+
+    private readonly string _folder;
+
+    public CompanyPki(string folder)
+    {
+        _folder = folder;
+        Run(Script);
+    }
+
+    public string Text(string file) => File.ReadAllText(Path.Combine(_folder, file));
+
+    /// <summary>Copies the chain into the staging folder, without the import that would leave the root out.</summary>
+    public void StageChain()
+    {
+        string pki = Directory.CreateDirectory(Path.Combine(_folder, "etcd-staging/pki/etcd")).FullName;
+        File.WriteAllText(Path.Combine(pki, "ca.crt"), Text("chain.crt"));
+        File.WriteAllText(Path.Combine(pki, "ca.key"), Text("etcd-ca.key"));
+    }
+
+    /// <summary>Signs each request in the staging folder with the CA for etcd. Like many CAs, it appends the chain.</summary>
+    public void SignRequests() => Run("""
+        set -eu
+        cd "$1"
+        mkdir signed
+        for request in $(find etcd-staging -name '*.csr'); do
+            openssl x509 -req -in "$request" -CA etcd-ca.crt -CAkey etcd-ca.key -days 365 -copy_extensions copy |
+                cat - chain.crt > "signed/$(echo "$request" | tr / -).crt"
+        done
+        """);
+
+    /// <summary>Checks whether the client certificate from the root can write to the member on a host.</summary>
+    public bool CanLaptopWrite(LabHost host) => host.TryRoot($$"""
+        cat > /run/laptop.pem <<'END'
+        {{Text("laptop.crt")}}{{Text("root.crt")}}{{Text("laptop.key")}}
+        END
+        trap 'rm /run/laptop.pem' EXIT
+        curl -kfsS --cert /run/laptop.pem -d '{"key":"L3JlZ2lzdHJ5L3g="}' https://{{host.Address}}:2379/v3/kv/put
+        """).ExitCode == 0;
+
+    private void Run(string script) => LocalProgram.Run("sh", ["-s", _folder], script, TimeSpan.FromMinutes(1)).RequireSuccess();
+}
