@@ -33,7 +33,7 @@ internal static class FreshnessRule
         string[] newer =
         [
             .. Ca(facts, request.Operation), .. Certificates(facts, request.Operation), .. Members(facts, request),
-            .. CaKey(facts, request.Operation), .. Schedule(facts, request),
+            .. CaKey(facts, request.Operation), .. Schedule(facts, request), .. request.InstallsMembers ? FurtherCas(facts) : [],
         ];
         return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request);
     }
@@ -57,7 +57,7 @@ internal static class FreshnessRule
     /// <summary>Returns the certificates, settings and versions that are newer on the hosts than on the workstation.</summary>
     public static IEnumerable<string> FileDifferences(ClusterFacts facts) =>
     [
-        .. Certificates(facts, Install), .. CaKey(facts, Install), .. Schedule(facts, new(Install, [])),
+        .. Certificates(facts, Install), .. CaKey(facts, Install), .. Schedule(facts, new(Install, [])), .. FurtherCas(facts),
         .. Versions(facts, facts.Members) is var (running, desired) && desired < running && IsAgreed(facts, running)
             ? [OlderVersion(running, desired)] : Array.Empty<string>(),
     ];
@@ -101,6 +101,22 @@ internal static class FreshnessRule
             && trust.Contains(false) && !trust.Contains(true)
             ? ["the hosts trust a different CA than the one in the staging folder"]
             : [];
+    }
+
+    // A blank host has no CA file to compare. It would lock out clients that the other members accept, or accept those of a removed CA.
+    private static IEnumerable<string> FurtherCas(ClusterFacts facts)
+    {
+        if (facts.Staged is not { Ca: { } staged, IsRotatingCa: false } || UnfinishedRule.RecordedRotation(facts) is not null)
+        {
+            return [];
+        }
+
+        HostFacts[] hosts = [.. facts.Members.Where(host => facts.TrustsStagedCa(host) == true)];
+        return facts.Claim(hosts, host => SetOf(host.Ca!)) is { IsUndisputed: true } claim && claim.Value != SetOf(staged)
+            ? ["the hosts do not trust the same CAs as the staging folder"]
+            : [];
+
+        static string SetOf(PlacedCertificate file) => string.Join(' ', file.Fingerprints.Distinct().Order(StringComparer.Ordinal));
     }
 
     // All hosts are compared, because the targets may have no certificates. For example, a member under repair may have lost its files.

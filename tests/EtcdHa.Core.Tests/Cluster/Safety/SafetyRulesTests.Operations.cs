@@ -263,6 +263,22 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
+    public void No_member_is_installed_with_fewer_or_more_CAs_than_the_cluster_trusts()
+    {
+        ClusterOperation[] installing = [Install, AddMember, RepairMember, Restore, Migrate];
+        PlacedCertificate both = new(CaFile.Pem + OtherCa().Pem, Make.Now);
+        ClusterFacts facts = Healthy();
+        ClusterFacts wider = With(facts, WithCa(Host(Three, 0), both), WithCa(Host(Three, 1), both));
+
+        AssertRefuses(FreshnessRule.OfContent, wider, Stale, installing);
+        AssertRefuses(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Ca = both } }, Stale, installing);
+        Assert.NotEmpty(FreshnessRule.FileDifferences(wider));
+        AssertAllows(FreshnessRule.OfContent, wider with { Staged = facts.Staged with { Ca = both } });
+        AssertAllows(FreshnessRule.OfContent, wider with { Staged = facts.Staged with { IsRotatingCa = true } });
+        AssertAllows(FreshnessRule.OfContent, With(facts, WithCa(Host(Three, 0), both)));
+    }
+
+    [Fact]
     public void Newer_certificates_are_renewed_only_if_no_SAN_and_no_key_algorithm_is_lost()
     {
         ClusterOperation[] copying = [Install, CopyFiles, ReplaceFiles, Upgrade, AddMember, RepairMember, ChangeMember, Restore];
