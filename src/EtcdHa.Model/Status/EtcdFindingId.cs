@@ -219,6 +219,12 @@ public enum EtcdFindingId
     /// <summary>A certificate or key of a member or an API server is missing or invalid, or an API server's key is not protected.</summary>
     CertificateInvalid,
 
+    /// <summary>A member or an API server trusts a CA that did not sign the members' certificates, outside a CA rotation.</summary>
+    FurtherCaTrusted,
+
+    /// <summary>etcd accepts the client certificates of Kubernetes, such as those of the kubelets.</summary>
+    KubernetesCaTrusted,
+
     /// <summary>kubeadm's ClusterConfiguration has stacked etcd, or an endpoint that is not a member.</summary>
     KubeadmConfigOutdated,
 

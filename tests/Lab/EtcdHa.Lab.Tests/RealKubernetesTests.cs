@@ -97,6 +97,37 @@ public sealed class RealKubernetesTests
     }
 
     [LabFact]
+    public void An_API_server_works_with_an_external_subordinate_CA_and_a_CA_that_Kubernetes_shares_is_named()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
+        using var lab = RealLab.Start();
+        using var folder = OperatorFolder.Create(lab.Folder, $"{hosts[0].Name}={hosts[0].Address}");
+        var company = new CompanyPki(folder.Path);
+        folder.Succeed("T | Import-EtcdCertificateAuthority ./chain.crt; T | New-EtcdCertificateRequest");
+        company.SignRequests();
+        folder.Succeed("T | Import-EtcdCertificate ./signed/*.crt; T | Install-EtcdCluster -SkipPreflight");
+
+        // kubeadm takes a CA that it finds as the CA of Kubernetes.
+        hosts[1].Root("mkdir -p /etc/kubernetes/pki");
+        hosts[1].Write("/etc/kubernetes/pki/ca.crt", company.Text("etcd-ca.crt"));
+        hosts[1].Write("/etc/kubernetes/pki/ca.key", company.Text("etcd-ca.key"));
+        InitControlPlane(folder, hosts[1]);
+
+        hosts[1].Kubectl("create configmap written");
+        Assert.False(company.CanLaptopWrite(hosts[0]));
+        KubernetesOperator.RequireOk(folder);
+        Assert.Equal([EtcdFindingId.KubernetesCaTrusted], Notes(folder));
+
+        // This topology lists no control plane host.
+        using var colleague = OperatorFolder.Import(folder.Path + "-colleague", "");
+        Assert.Equal([EtcdFindingId.KubernetesCaTrusted], Notes(colleague));
+
+        static IEnumerable<EtcdFindingId> Notes(OperatorFolder of)
+            => of.Succeed("(T | Get-EtcdCluster -Timeout 120).Findings").As<EtcdFinding>().Select(finding => finding.Id)
+                .Where(id => id is EtcdFindingId.FurtherCaTrusted or EtcdFindingId.KubernetesCaTrusted);
+    }
+
+    [LabFact]
     public void Objects_are_refused_beside_an_unlisted_control_plane_node_until_it_is_dead_and_declared_lost()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();

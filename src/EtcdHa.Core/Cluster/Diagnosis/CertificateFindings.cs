@@ -161,11 +161,12 @@ internal static class CertificateFindings
         return finding with { Runbook = Runbooks.For(CertificateInvalid, facts.Topology) };
     }
 
-    // On a node, the finding about the member's host already has a certificate that expires.
+    // On a node, the finding about the member's host already has a certificate that expires. TrustFindings has further CAs.
     public static IEnumerable<Finding> OfControlPlane(ClusterFacts facts) =>
         from host in facts.ControlPlane
         from certificate in host.Certificates
         from problem in certificate.Findings
+        where problem.State != EtcdCertificateState.MultipleCas
         where problem.State is not (EtcdCertificateState.Expired or EtcdCertificateState.Expiring)
             || !facts.OwnHosts.Any(own => own.Node is not null && own.HostName == certificate.HostName)
         select OfApiServer(facts, host, certificate, problem.State, problem.Text);

@@ -50,6 +50,7 @@ internal static class ClusterDiagnosis
         facts => CertificateFindings.Of(facts, EtcdFindingId.CertificateExpiring),
         CertificateFindings.OfUnsupported,
         CertificateFindings.OfControlPlane,
+        TrustFindings.Of,
         NodeFindings.Of,
         KubeadmConfigFindings.OfKubelet,
         KubeadmConfigFindings.OfFlags,

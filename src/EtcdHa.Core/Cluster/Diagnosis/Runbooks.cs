@@ -20,6 +20,7 @@ internal static class Runbooks
         UpgradeUnfinished => "UpgradeRollback",
         MigrationUnfinished => "MigrateToExternalEtcd",
         CaRotationUnfinished => "RotateCa",
+        FurtherCaTrusted or KubernetesCaTrusted => "TrustedCas",
         MemberChangeUnfinished or MemberNotJoined or MemberNotInCluster or MemberNotInTopology => "AddRemoveMember",
         KubeadmConfigOutdated => "AddRemoveMember",
         MemberUnreachable or MemberDataLost or HostInOtherCluster or DataInconsistent => "ReplaceHost",

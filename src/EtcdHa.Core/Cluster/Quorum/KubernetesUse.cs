@@ -1,6 +1,7 @@
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Snapshots;
 using Etcdserverpb;
 using Google.Protobuf;
@@ -26,6 +27,9 @@ internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases,
         new(EtcdError.KeyListFailed, "get", EtcdHealthClient.DefaultCommandTimeout, ReadAsync);
 
     public long Revision { get; init; }
+
+    /// <inheritdoc cref="PublishedClientCas"/>
+    public IReadOnlyList<CertificateDocument?> ClientCas { get; init; } = [];
 
     public IEnumerable<string> Addresses => Leases.Union(Endpoints);
 
@@ -60,6 +64,7 @@ internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases,
         [
             Starting($"{prefix}/masterleases/"),
             new() { Key = ByteString.CopyFromUtf8($"{prefix}/services/endpoints/default/kubernetes") },
+            new() { Key = ByteString.CopyFromUtf8(prefix + PublishedClientCas.Key) },
         ];
         RangeResponse[] answers =
             await Task.WhenAll(requests.Select(one => etcd.Kv.RangeAsync(one, cancellationToken: cancellationToken).ResponseAsync));
@@ -69,6 +74,7 @@ internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases,
             AddressesIn(answers[1].Kvs, OfEndpoints))
         {
             Revision = answers.Max(answer => answer.Header.Revision),
+            ClientCas = [.. answers[^1].Kvs.SelectMany(entry => PublishedClientCas.In(entry.Value))],
         };
     }
 

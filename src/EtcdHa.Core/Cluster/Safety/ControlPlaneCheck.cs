@@ -21,6 +21,9 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     /// <summary>The file with which the API server verifies etcd; null if the host could not be inspected.</summary>
     public PlacedCertificate? Ca { get; init; }
 
+    /// <summary>The --client-ca-file in the API server's manifest; null if there is none.</summary>
+    public PlacedCertificate? ClientCa { get; init; }
+
     /// <summary>The groups of components that a command has stopped, and has not started again.</summary>
     public IReadOnlyList<StoppedControlPlane> Stopped { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using System.Text;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Features.Backup;
@@ -80,7 +81,7 @@ internal sealed record RestoreSource(string Id)
     /// </summary>
     public PlacedCertificate KubernetesCas(CancellationToken cancellationToken)
     {
-        byte[] key = "/registry/configmaps/kube-system/extension-apiserver-authentication"u8.ToArray();
+        byte[] key = Encoding.UTF8.GetBytes("/registry" + PublishedClientCas.Key);
         byte[] value = (Survivor is null ? History(cancellationToken).ValueOf(key) : null) ?? [];
 
         // Protobuf stores the PEM text as it is, but a PEM reader needs white space before it.

@@ -126,6 +126,9 @@ internal sealed class ControlPlaneReader(
             // Without a manifest, only the topology says which files the API server uses.
             Certificates = host.IsListed || server.Manifest is not null ? seen.Rows : [],
             Ca = new(seen.CaPem, default),
+            ClientCa = server.Manifest?.ClientCaPath is { } clientCa
+                ? await session.QueryAsync(PlacedCertificate.Query(clientCa), cancellationToken)
+                : null,
             ApiServer = server,
             Addresses = [.. addresses.OfType<string>().Distinct()],
             FailingTypes = answer.Of(ObjectListing.FailingTypesQuery),

@@ -4,6 +4,7 @@ using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Documents.StaticPods;
 using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.Casebook;
@@ -34,6 +35,10 @@ internal static class KubernetesCases
         ["healthy: an API server that keeps no lease"] = () => With(Idle, Host(Running, Working)),
         ["healthy: an API server that the topology does not list"] = () => With(Used),
         ["healthy: an API server on a member's host is not listed"] = () => With(Used, OnMember(Host(Running, Working))),
+        ["healthy: the members and the API server trust the company's root"] = TrustingRoot,
+        ["healthy: only the API server trusts the company's root"] = () => With(Used, WithRoot(Host(Running, Working))),
+        ["healthy: etcd and Kubernetes have the same CA"]
+            = () => With(Used with { ClientCas = Healthy.Staged.Ca!.Documents }, Host(Running, Working)),
         ["healthy: a drill"] = () => With(Idle) with { Topology = Healthy.Topology with { ControlPlane = [] } },
         ["healthy: elections during restarts"] = () => Logging([.. Elections(), .. Every(LogEventKind.Start, 5)]),
         ["healthy: one restart"] = () => Logging(Restart(60)),
@@ -132,6 +137,23 @@ internal static class KubernetesCases
         Topology = Healthy.Topology with { ControlPlane = hosts.Any(host => host.IsListed) ? [new("cp0")] : null },
         Kubernetes = use,
         ControlPlane = hosts,
+    };
+
+    private static ClusterFacts TrustingRoot()
+    {
+        ControlPlaneCheck server = WithRoot(Host(Running, Working));
+        return WithHosts(
+            With(Used, server) with { Staged = Healthy.Staged with { Ca = server.Ca } },
+            host => host with
+            {
+                Certificates = host.Certificates.ToDictionary(file => file.Key, file => file.Value == host.Ca ? server.Ca! : file.Value),
+            });
+    }
+
+    private static ControlPlaneCheck WithRoot(ControlPlaneCheck host) => host with
+    {
+        Ca = new(Healthy.Staged.Ca!.Pem + CompanyCa.Root.Pem, Make.Now),
+        Certificates = [Client(EtcdCertificateState.MultipleCas, "2 CAs are trusted") with { Name = "etcd/ca" }],
     };
 
     private static EtcdCertificateStatus Client(EtcdCertificateState state, string problem) => new()

@@ -27,7 +27,7 @@ internal static class ControlPlaneSection
         certificate.State switch
         {
             EtcdCertificateState.Ok => State(Tone.Good, "valid"),
-            EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions
+            EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions or EtcdCertificateState.MultipleCas
                 => State(Tone.Doubtful, certificate.State.ToString()),
             _ => State(Tone.Bad, certificate.State.ToString()),
         });

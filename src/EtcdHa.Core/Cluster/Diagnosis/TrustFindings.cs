@@ -1,0 +1,77 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
+using static EtcdHa.EtcdFindingId;
+using static EtcdHa.EtcdFindingSeverity;
+
+namespace EtcdHa.Core.Cluster.Diagnosis;
+
+/// <summary>Reports who else has access to etcd. These findings are notes, because the access may be intended.</summary>
+internal static class TrustFindings
+{
+    private static readonly Proposal Remove = Proposals.Manual("To remove a CA, see Get-Help about_EtcdHa_TrustedCas.");
+
+    public static IEnumerable<Finding> Of(ClusterFacts facts)
+    {
+        bool isRotating = facts.Staged.IsRotatingCa || UnfinishedRule.RecordedRotation(facts) is not null;
+        return isRotating ? [] : [.. OfMembers(facts), .. OfApiServers(facts), .. OfKubernetesCa(facts)];
+    }
+
+    private static IEnumerable<Finding> OfMembers(ClusterFacts facts)
+    {
+        foreach (HostFacts host in facts.Members)
+        {
+            CertificateDocument[] further = TrustedCas.Further(host.Ca?.Documents ?? [], LeafFiles(host));
+            if (further.Length > 0)
+            {
+                yield return new Finding(
+                    FurtherCaTrusted, Info, host.Member.Name,
+                    $"etcd trusts {TrustedCas.Names(further)}, which did not sign its certificates. {TrustedCas.Access(further)}", Remove);
+            }
+        }
+    }
+
+    // The finding about the members already names the CAs that they trust too.
+    private static IEnumerable<Finding> OfApiServers(ClusterFacts facts)
+    {
+        HashSet<string> known = [.. Trusted(facts).Select(ca => ca.Sha256)];
+        IReadOnlyList<CertificateDocument?>[] leafFiles = [.. facts.Members.SelectMany(LeafFiles)];
+        foreach (ControlPlaneCheck host in facts.ControlPlane.Where(host => host.Ca?.Fingerprints.Any(known.Contains) == true))
+        {
+            CertificateDocument[] further = [.. TrustedCas.Further(host.Ca!.Documents, leafFiles).Where(ca => !known.Contains(ca.Sha256))];
+            if (further.Length > 0)
+            {
+                yield return new Finding(
+                    FurtherCaTrusted, Info, host.Host,
+                    $"the API server's --etcd-cafile also has {TrustedCas.Names(further)}. "
+                        + "Whoever gets a certificate for a member's address from there can pose as etcd",
+                    Remove);
+            }
+        }
+    }
+
+    private static IEnumerable<Finding> OfKubernetesCa(ClusterFacts facts)
+    {
+        IEnumerable<CertificateDocument?> clientCas =
+            [.. facts.ControlPlane.SelectMany(host => host.ClientCa?.Documents ?? []), .. facts.Kubernetes?.ClientCas ?? []];
+        CertificateDocument[] trusted = Trusted(facts);
+        CertificateDocument[] shared =
+        [
+            .. clientCas.OfType<CertificateDocument>().Where(client => trusted.Any(ca => TrustedCas.Admits(ca, client)))
+                .DistinctBy(client => client.Subject),
+        ];
+        if (shared.Length > 0)
+        {
+            yield return new Finding(
+                KubernetesCaTrusted, Info, null,
+                $"etcd accepts certificates from Kubernetes' client CA {TrustedCas.Names(shared)}. "
+                    + "Every kubelet, and every user with a client certificate, can bypass RBAC and has full access to etcd",
+                Proposals.Manual("To give etcd a CA of its own, see Get-Help about_EtcdHa_TrustedCas."));
+        }
+    }
+
+    private static CertificateDocument[] Trusted(ClusterFacts facts)
+        => [.. facts.Members.SelectMany(host => host.Ca?.Documents ?? []).OfType<CertificateDocument>().DistinctBy(ca => ca.Sha256)];
+
+    private static IReadOnlyList<CertificateDocument?>[] LeafFiles(HostFacts host)
+        => [.. KubeadmCertificates.MemberNames.Select(name => host.Certificates.GetValueOrDefault(name)?.Documents ?? [])];
+}
