@@ -6,6 +6,7 @@
 - href: add-remove-member.md
 - href: renew-certificates.md
 - href: rotate-ca.md
+- href: trusted-cas.md
 - href: backup.md
 - href: offsite-backup.md
 - href: ../recovery.md

@@ -46,6 +46,43 @@ public sealed class CertificateRunbookTests(OwnClusters clusters) : RunbookTest(
     }
 
     [LabFact]
+    public void Remove_the_root_of_the_company_from_a_running_cluster()
+    {
+        var company = new CompanyPki(Workstation.Folder);
+        company.StageChain();
+        Install();
+        using IDisposable apiServer = StartApiServer();
+        Assert.Equal("Ok", Succeed("(Get-EtcdCluster ./etcd.yaml).State.ToString()").Text());
+
+        // The laptop stands for a client that depends on the root.
+        MemberData.LoseHost(Members[2]);
+        Succeed("""
+            Import-EtcdCertificateAuthority ./etcd-ca.crt ./etcd-ca.key -Topology ./etcd.yaml -ReplaceCa
+            Import-EtcdCluster ./etcd.yaml -Refresh -Confirm:$false
+            Repair-EtcdMember ./etcd.yaml -Member infra2 -Confirm:$false
+            """);
+        Assert.All(Members, host => Assert.True(company.CanLaptopWrite(host)));
+        using RunbookRun runbook = Open("trusted-cas.md");
+
+        runbook.RunUntil("the script has run on all hosts");
+        foreach (LabHost host in Members.Append(ControlPlane))
+        {
+            host.Write("/run/trust-only.sh", company.Text("trust-only.sh"));
+            host.Write("/run/wrong.crt", company.Text("root.crt"));
+            host.Write("/run/etcd-ca.crt", company.Text("etcd-ca.crt"));
+            host.Root($"cd /run; if sh trust-only.sh wrong.crt; then exit 1; fi; [ $(grep -c BEGIN {Pki}/etcd/ca.crt) = 2 ]");
+            host.Root("cd /run; sh trust-only.sh etcd-ca.crt");
+        }
+
+        runbook.RunToEnd();
+        Assert.All(Members, host => Assert.False(company.CanLaptopWrite(host)));
+        Assert.Empty(Succeed("(Get-EtcdCluster ./etcd.yaml).Findings | Where-Object Id -Match 'CaTrusted|Stale'").Output);
+        Assert.Empty(Succeed("Compare-EtcdCluster ./etcd.yaml").Output);
+        RequireCluster(Members);
+        RequireControlPlaneAccess();
+    }
+
+    [LabFact]
     public void Recover_from_a_break_in()
     {
         const string Ca = Pki + "/etcd/ca.crt";
