@@ -43,6 +43,7 @@ internal abstract record YamlTree(int Line, int Column)
         {
             parser.Consume<StreamStart>();
             List<YamlTree> documents = [];
+            Anchors anchors = new();
             while (!parser.TryConsume<StreamEnd>(out _))
             {
                 if (onlyOne && documents.Count > 0)
@@ -51,7 +52,8 @@ internal abstract record YamlTree(int Line, int Column)
                 }
 
                 parser.Consume<DocumentStart>();
-                documents.Add(ReadNode(parser, 0, onlyOne ? null : []));
+                anchors.Nodes.Clear();
+                documents.Add(ReadNode(parser, 0, onlyOne ? null : anchors));
                 parser.Consume<DocumentEnd>();
             }
 
@@ -74,25 +76,32 @@ internal abstract record YamlTree(int Line, int Column)
         }
     }
 
-    private static YamlTree ReadNode(IParser parser, int depth, Dictionary<AnchorName, YamlTree>? anchors)
+    private static YamlTree ReadNode(IParser parser, int depth, Anchors? anchors)
     {
         ParsingEvent start = parser.Current!;
         if (anchors is not null && parser.TryConsume<AnchorAlias>(out AnchorAlias? alias))
         {
-            return anchors.GetValueOrDefault(alias.Value)
-                ?? throw Refused(start, $"a YAML alias (*{alias.Value}) that refers to no earlier anchor");
+            if (!anchors.Nodes.TryGetValue(alias.Value, out (YamlTree Node, long Length) anchored))
+            {
+                throw Refused(start, $"a YAML alias (*{alias.Value}) that refers to no earlier anchor");
+            }
+
+            anchors.AddWork(anchored.Length, start);
+            return anchored.Node;
         }
 
+        long workBefore = anchors?.Work ?? 0;
         YamlTree node = ReadPlainNode(parser, depth, anchors);
         if (start is NodeEvent { Anchor: { IsEmpty: false } anchor })
         {
-            anchors![anchor] = node;
+            long written = parser.Current!.Start.Index - start.Start.Index;
+            anchors!.Nodes[anchor] = (node, written + anchors.Work - workBefore);
         }
 
         return node;
     }
 
-    private static YamlTree ReadPlainNode(IParser parser, int depth, Dictionary<AnchorName, YamlTree>? anchors)
+    private static YamlTree ReadPlainNode(IParser parser, int depth, Anchors? anchors)
     {
         ParsingEvent start = parser.Current!;
         int line = (int)start.Start.Line;
@@ -150,6 +159,7 @@ internal abstract record YamlTree(int Line, int Column)
                 string name = entry.Key.Value;
                 if (merged.Remove(name) || isMerge)
                 {
+                    anchors!.AddWork(entries.Count, start);
                     entries.RemoveAll(e => e.Key.Value == name);
                 }
 
@@ -178,6 +188,26 @@ internal abstract record YamlTree(int Line, int Column)
 
     private static YamlTreeException Refused(ParsingEvent place, string what) =>
         new($"{what} is not supported", (int)place.Start.Line, (int)place.Start.Column, null);
+
+    // A limit on the size of a text is no limit on work, because aliases multiply. An alias counts with the characters that it stands
+    // for, and a merged entry with the entries that it is compared with.
+    private sealed class Anchors
+    {
+        private const int MaxWork = 200_000;
+
+        public Dictionary<AnchorName, (YamlTree Node, long Length)> Nodes { get; } = [];
+
+        public long Work { get; private set; }
+
+        public void AddWork(long amount, ParsingEvent place)
+        {
+            Work += amount;
+            if (Work > MaxWork)
+            {
+                throw Refused(place, "such heavy use of aliases and merge keys");
+            }
+        }
+    }
 }
 
 /// <summary>A YAML scalar. <see cref="IsPlain"/> is true if the scalar is unquoted.</summary>

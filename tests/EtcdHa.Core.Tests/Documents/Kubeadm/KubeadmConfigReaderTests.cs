@@ -89,6 +89,30 @@ public sealed class KubeadmConfigReaderTests
     public void An_invalid_alias_or_merge_is_refused_with_its_position(string line)
         => Wording.Approve(Assert.Throws<EtcdTopologyException>(() => KubeadmConfigReader.Read(Cluster + line, "f")).Message);
 
+    [Theory]
+    [InlineData("merged aliases")]
+    [InlineData("merges without an alias")]
+    [InlineData("nested aliases")]
+    [InlineData("aliases of a long text")]
+    public void A_small_file_that_takes_much_work_to_expand_is_refused(string kind)
+    {
+        string keys = Repeat(500, i => $"k{i}: 1");
+        string fields = kind switch
+        {
+            "merged aliases" => $"a: &a {{{keys}}}, b: {{<<: [{Repeat(500, _ => "*a")}]}}",
+            "merges without an alias" => $"{keys}, {Repeat(1000, _ => "<<: {k1: 1}")}",
+            "nested aliases" => $"a0: &a0 [1], {Repeat(60, i => $"a{i + 1}: &a{i + 1} [*a{i}, *a{i}]")}",
+            _ => $"a: &a [{new string('x', 500)}], b: [{Repeat(1000, _ => "*a")}]",
+        };
+
+        EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(
+            () => KubeadmConfigReader.Read($"{Cluster}apiServer: {{{fields}}}", "f"));
+
+        Wording.Mentions(error.Message, "aliases and merge keys");
+
+        static string Repeat(int count, Func<int, string> item) => string.Join(", ", Enumerable.Range(0, count).Select(item));
+    }
+
     [Fact]
     public void The_last_of_duplicate_environment_variables_wins_with_a_warning()
     {
