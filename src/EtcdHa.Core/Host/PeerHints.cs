@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
@@ -25,7 +26,7 @@ internal sealed record PeerHints(IReadOnlyList<string> Connected, IReadOnlyList<
         string.Create(
             CultureInfo.InvariantCulture,
             $"port={peerPort} data={PosixShell.Quote(dataDirectory)} reads_data={(readsData ? "yes" : "''")}\n")
-            + ShellScript.Load("peer-hints.sh"),
+            + FileSearch.Function + ShellScript.Load("peer-hints.sh"),
         answer => new(
             Usable(answer.Values("socket").Select(AddressOfSocket).Concat(answer.Values("connected").Select(Address))),
             Usable(answer.Values("node").Select(Address).Concat(answer.Values("url").Select(HostOf))),

@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
@@ -174,7 +175,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         {
             Proposal putBack = Starting(ShellSteps.Step(
                 $"On {host.Host}, find the control plane's manifests, and move them back to {EtcdTopology.DefaultManifestDirectory}:",
-                "find /etc/kubernetes /root /home /tmp -maxdepth 3 -name 'kube-*.yaml*'"));
+                FileSearch.Command("kube-*.yaml*")));
             yield return Broken($"{ApiServerFacts.Path} does not exist", putBack);
         }
     }

@@ -42,7 +42,7 @@ internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)
             printf 'service-variables|%s\n' "$(words environ | sed -n '/^ETCD_/p' | encoded)"
             file=$({ words cmdline; words environ; } | config_file)
             case $file in '') ;; /*) file=$process/root$file ;; *) file=$process/cwd/$file ;; esac
-            [ -z "$file" ] || printf 'service-config|%s\n' "$({ cat "$file" 2>/dev/null || :; } | encoded)"
+            [ -z "$file" ] || printf 'service-config|%s\n' "$(regular_text "$file" | encoded)"
 
             """).ReplaceLineEndings("\n"),
         answer => Read(

@@ -19,13 +19,13 @@ internal sealed partial record StoppedService(string Unit, ServiceSettings Servi
         words() { show ExecStart | sed 's/.* argv\[\]=//; s/ ; .*//' | tr ' ' '\n'; }
         variables() {
             show Environment | tr ' ' '\n'
-            show EnvironmentFiles | while read -r file _; do [ ! -f "$file" ] || { cat -- "$file"; echo; }; done
+            show EnvironmentFiles | while read -r file _; do regular_text "$file"; echo; done
         }
         printf 'stopped-words|%s\n' "$(words | encoded)"
         printf 'stopped-variables|%s\n' "$(variables | sed -n '/^"*ETCD_/p' | encoded)"
         printf 'stopped-folder|%s\n' "$(show WorkingDirectory)"
         file=$({ words; variables; } | tr -d '"' | config_file)
-        [ -z "$file" ] || printf 'stopped-config|%s\n' "$({ cat "$file" 2>/dev/null || :; } | encoded)"
+        [ -z "$file" ] || printf 'stopped-config|%s\n' "$(regular_text "$file" | encoded)"
         program=$(words | head -n 1)
         if [ "${program##*/}" = etcd ] && [ "$(stat -L -c %u -- "$program")" = 0 ] && [ "$(head -c 2 -- "$program")" != '#!' ]; then
             timeout 10 "$program" --version | sed -n 's/^etcd Version: \([0-9.]*\).*/stopped-version|\1/p'

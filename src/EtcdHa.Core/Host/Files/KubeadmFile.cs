@@ -5,19 +5,21 @@ using EtcdHa.Core.Documents.Kubeadm;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>A configuration that kubeadm may have been run with. It is often outdated, and any user may have written it.</summary>
+/// <summary>A configuration that kubeadm may have been run with. It is often outdated.</summary>
 /// <param name="Source">The file's path, or the name of the ConfigMap.</param>
 internal sealed record KubeadmFile(string Source, KubeadmEtcdConfig Config)
 {
     // The guide keeps the first host's file in /tmp. Bootstrap tokens and the certificate key never leave the host.
-    private const string Script = """
-        left=10
-        for file in /etc/kubernetes/kubeadm*.y*ml /root/kubeadm*.y*ml /home/*/kubeadm*.y*ml /tmp/*/kubeadmcfg.yaml; do
-            case $file in *[!A-Za-z0-9/._:-]* | */kubeadm-certificates.yaml) continue ;; esac
-            if [ -f "$file" ] && [ ! -L "$file" ] && [ $((left -= 1)) -ge 0 ]; then
-                printf 'kubeadm-file|%s|%s\n' "$file" "$(head -c 32768 -- "$file" |
-                    sed -E 's/([ {](token|tlsBootstrapToken|certificateKey): *)[^,}]+/\1hidden/g' | base64 -w0)"
-            fi
+    private static readonly string Script = FileSearch.Function + """
+        configs() { trusted_files "$1" "$2" -name "$3" ! -name kubeadm-certificates.yaml -size -64k; }
+        {
+            configs /etc/kubernetes 1 'kubeadm*.y*ml'
+            configs /root 1 'kubeadm*.y*ml'
+            configs /home 2 'kubeadm*.y*ml'
+            configs /tmp 2 kubeadmcfg.yaml
+        } | head -n 10 | while IFS= read -r file; do
+            printf 'kubeadm-file|%s|%s\n' "$file" "$(regular_text "$file" |
+                sed -E 's/([ {](token|tlsBootstrapToken|certificateKey): *)[^,}]+/\1hidden/g' | base64 -w0)"
         done
         """;
 

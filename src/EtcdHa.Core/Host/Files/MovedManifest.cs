@@ -10,16 +10,14 @@ namespace EtcdHa.Core.Host.Files;
 /// </summary>
 internal sealed record MovedManifest(string Path, string Text, EtcdCommandLine Settings)
 {
-    // Only root's files count, because any user can write to /tmp. The owner of a folder can replace a file, so the open file is checked.
     // The manifests that EtcdHa has moved are of members that have left.
-    private static readonly string Script = $$"""
+    private static readonly string Script = FileSearch.Function + $$"""
         if [ -e {{MemberSteps.ManifestPath}} ] || [ -e {{MemberSteps.StoppedManifestPath}} ]; then exit 0; fi
-        find /etc/kubernetes /root /home /tmp -xdev -maxdepth 3 -type f -user 0 ! -perm -002 -name '*etcd*.y*ml*' -size -64k \
-            ! -path '*[!A-Za-z0-9/._~-]*' ! -path '{{MemberSteps.MovedManifests}}*' \
-            ! -path '{{MemberSteps.MovedStoppedManifests}}' 2>/dev/null | head -n 50 |
-            xargs -r grep -lE '^kind: *"?Pod' | xargs -r ls -1tc | head -n 5 | while IFS= read -r file; do
-            text=$({ [ "$(stat -L -c %u /dev/stdin)" != 0 ] || base64 -w0; } < "$file") || continue
-            printf 'moved-manifest|%s|%s\n' "$file" "$text"
+        for folder in {{FileSearch.Folders}}; do
+            trusted_files "$folder" 3 -uid 0 -name '*etcd*.y*ml*' -size -64k \
+                ! -path '{{MemberSteps.MovedManifests}}*' ! -path '{{MemberSteps.MovedStoppedManifests}}'
+        done | head -n 50 | xargs -r grep -lE '^kind: *"?Pod' | xargs -r ls -1tc | head -n 5 | while IFS= read -r file; do
+            printf 'moved-manifest|%s|%s\n' "$file" "$(regular_text "$file" | base64 -w0)"
         done
         """;
 

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154
 # Prints addresses at which other members may run. Needs $port (the peer port), $data (the data directory) and $reads_data.
+# Needs the function is_shared.
 
 # A peer keeps connecting to a member that is down, or that has another cluster ID.
 hex_port=$(printf '%04X' "$port")
@@ -9,8 +10,13 @@ cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -n "s/^ *[0-9]*: [0-9A-F]*:$h
 [ -n "$reads_data" ] || exit 0
 
 # Peer URLs are plain text, so they are also found in a damaged file, and in the copies that kubeadm and people make.
-timeout 20 cat -- "$data"*/member*/snap/*.snap "$data"*/member*/wal/*.wal "$data"*/member*/snap/db \
-    /etc/kubernetes/tmp/kubeadm-backup-etcd-*/etcd/member/snap/*.snap 2>/dev/null \
+if is_shared "${data%/*}"; then neighbors=; else neighbors='*'; fi
+set --
+for file in "$data"$neighbors/member*/snap/*.snap "$data"$neighbors/member*/wal/*.wal "$data"$neighbors/member*/snap/db \
+    /etc/kubernetes/tmp/kubeadm-backup-etcd-*/etcd/member/snap/*.snap; do
+    [ ! -f "$file" ] || set -- "$@" "$file"
+done
+timeout 20 cat -- "$@" /dev/null 2>/dev/null \
     | LC_ALL=C tr -s '\000' '\n' | LC_ALL=C grep -aoE "https?://[][A-Za-z0-9.:-]+:$port" \
     | sort | uniq -c | sort -rn | head -n 32 | sed 's/^ *[0-9]* /url|/'
 

@@ -3,6 +3,7 @@
 # "mentions FILE TEXT" tests whether the file contains the text. The shell drops the NUL characters between the words of a file in /proc.
 # "value_after FILE PREFIX" sets $value to the rest of the first line that starts with the prefix.
 # "prefixed PREFIX" prints each line of its input with the prefix.
+# "regular_text FILE" prints the start of a regular file whose path a process or a unit has named.
 # "can_open PATH" sets $error if it fails. "is_absent PATH" is false after an I/O error, unlike "[ ! -e PATH ]". It needs LC_ALL=C.
 # "report_unreadable PATH" follows a failed test or read, and prints a line for ReadFailure.cs unless the file is only missing or empty.
 
@@ -22,6 +23,7 @@ value_after() {
     done < "$1" || :
 } 2>/dev/null
 prefixed() { while IFS= read -r line || [ -n "$line" ]; do printf '%s%s\n' "$1" "$line"; done; }
+regular_text() { [ ! -f "$1" ] || timeout 5 head -c 262144 -- "$1" 2>/dev/null || :; }
 can_open() { error=$({ true < "$1"; } 2>&1); }
 means_absent() { case ${1##*: } in [Nn]'o such file'* | 'Not a directory'*) ;; *) return 1 ;; esac; }
 is_absent() { [ ! -e "$1" ] && ! can_open "$1" && means_absent "$error"; }
