@@ -8,35 +8,32 @@ namespace EtcdHa.Core.Host;
 /// <summary>The state of the API server on a control plane host.</summary>
 /// <param name="Manifest">The etcd settings in the API server's manifest; null if there is no manifest or it has none.</param>
 /// <param name="Text">The manifest's text.</param>
-/// <param name="Processes">Only those in the host's network namespace. Other API servers are ordinary workload pods.</param>
+/// <param name="Processes">Only the host's own, not those of ordinary Pods and users.</param>
 /// <param name="IsKubeletRunning">Without a running kubelet, a change to the manifest has no effect.</param>
 internal sealed record ApiServerFacts(
     ApiServerManifest? Manifest, string Text, PathState File, IReadOnlyList<ApiServerProcess> Processes, bool IsKubeletRunning)
 {
     // Of each command line, only --etcd-servers is sent to the workstation.
-    private const string Script = """
+    private const string Script = $$"""
         ! [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] ||
             printf 'apiserver-manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"
         for file in /etc/kubernetes/manifests/*; do
             case ${file##*/} in etcd.yaml | kube-apiserver.yaml | kube-controller-manager.yaml | kube-scheduler.yaml) continue ;; esac
             if [ -f "$file" ] && grep -qE '^  name: "?kube-apiserver"?$' "$file"; then printf 'apiserver-copy|%s\n' "$file"; fi
         done
-        for process in /proc/[0-9]*; do
-            { read -r comm < "$process/comm"; } 2>/dev/null || continue
-            [ "$comm" = kube-apiserver ] || continue
-            [ "$(readlink "$process/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
+        for id in $(processes_of {{ProcessScan.KubernetesFolder}} kube-apiserver); do
+            process=/proc/$id
             { read -r stat < "$process/stat"; } 2>/dev/null || continue
             set -- ${stat##*) }
-            [ "$1" != Z ] || continue
             servers=$({ tr '\000\n' '\n ' < "$process/cmdline"; } 2>/dev/null |
                 sed -n -e '/^--etcd[-_]servers=/p' -e '/^--etcd[-_]servers$/{' -e p -e n -e p -e '}' | tr '\n' '\037') || continue
-            printf 'server|%s|%s|%s\n' "${process#/proc/}" "${20}" "$servers"
+            printf 'server|%s|%s|%s\n' "$id" "${20}" "$servers"
         done
         """;
 
     public static string Path { get; } = UnixPath.Join(EtcdTopology.DefaultManifestDirectory, "kube-apiserver.yaml");
 
-    public static HostQuery<ApiServerFacts> Query { get; } = new(Script, Read)
+    public static HostQuery<ApiServerFacts> Query { get; } = new(ProcessScan.Functions + Script, Read)
     {
         Steps = [new PendingFileStep(Path, "", 0), new UnitStep(MemberSteps.KubeletUnit, [], "")],
     };

@@ -5,7 +5,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>An etcd process on a host. It counts only if it runs as root or as the owner of the member's data directory.</summary>
+/// <summary>An etcd process that counts by the rule of <see cref="ProcessScan"/>.</summary>
 /// <param name="StartedAt">Clock ticks since boot. Together with the ID, it identifies the process.</param>
 /// <param name="Container">The container's ID; empty if unknown.</param>
 /// <param name="HoldsData">Whether the process has opened the database in the topology's data directory, wherever the container mounts
@@ -26,12 +26,14 @@ internal sealed record EtcdProcess(
         config_of() {
             settings='name|data-dir|wal-dir|listen-peer-urls|listen-client-urls|initial-advertise-peer-urls|initial-cluster'
             settings="$settings|quota-backend-bytes|advertise-client-urls|initial-cluster-token|listen-metrics-urls"
+            text=$(regular_text "$1" | tr -d '\000')
+            lines() { printf '%s\n' "$text"; }
             {
                 for prefix in client: peer:peer-; do
-                    sed -n -E "/^${prefix%:*}-transport-security/,/^[a-z]/s/^ +((cert|key|trusted-ca)-file *:)/${prefix#*:}\1/p" "$1" || :
+                    lines | sed -n -E "/^${prefix%:*}-transport-security/,/^[a-z]/s/^ +((cert|key|trusted-ca)-file *:)/${prefix#*:}\1/p"
                 done
-                grep -E "^[\"' ]*($settings)[\"']* *:" "$1" || :
-                sed -n "s/^[^#]*force-new-cluster[\"']* *:[\"' ]*\([A-Za-z0-9]*\).*/force-new-cluster: \1/p" "$1" || :
+                lines | grep -E "^[\"' ]*($settings)[\"']* *:" || :
+                lines | sed -n "s/^[^#]*force-new-cluster[\"']* *:[\"' ]*\([A-Za-z0-9]*\).*/force-new-cluster: \1/p"
             } 2>/dev/null | tr '\n' '\037'
         }
 
@@ -40,7 +42,7 @@ internal sealed record EtcdProcess(
     // Avoids pgrep and ss, which a minimal host may lack, and starts as few programs as possible. A process that exits during the scan is
     // skipped. If a process has a configuration file, a few of its settings are printed too.
     private static string Function
-        => PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + ShellScript.Load("etcd-processes.sh");
+        => PosixShell.Newline + ProcessScan.Functions + FileFunctions + ShellScript.Load("etcd-processes.sh");
 
     /// <summary>Whether this etcd process has opened a database outside the topology's data directory.</summary>
     public bool HoldsOtherData { get; init; }
@@ -48,14 +50,24 @@ internal sealed record EtcdProcess(
     /// <summary>The host's path of that other data directory; null if there is none, or if only a container has that path.</summary>
     public string? OtherDataDirectory { get; init; }
 
+    /// <summary>Whether the process counts only because its container has mounted the data directory, under any path.</summary>
+    public bool HasMountedData { get; init; }
+
+    /// <summary>Whether the data directory's path leads to another directory in the process's container.</summary>
+    public bool HasOtherView { get; init; }
+
+    /// <summary>The system service that the process runs in; null if there is none.</summary>
+    public string? Unit { get; init; }
+
+    /// <summary>The namespace and name of its Pod, or else the UID; null outside a Pod and in a static pod.</summary>
+    public string? Pod { get; init; }
+
     /// <summary>Waits up to two seconds for any etcd process to appear, and does not report whether one did.</summary>
-    public static HostQuery WaitForAny { get; } = new(PosixShell.Uptime + """
+    public static HostQuery WaitForAny(EtcdTopology topology) => new(PosixShell.Uptime + ProcessScan.Functions + $"""
         uptime
         deadline=$((up + 2))
         while uptime; [ "$up" -lt "$deadline" ]; do
-            for process in /proc/[0-9]*; do
-                if read -r comm < "$process/comm" && [ "$comm" = etcd ]; then exit 0; fi
-            done 2>/dev/null
+            [ -z "$(processes_of {PosixShell.Quote(topology.DataDirectory)} etcd)" ] || exit 0
             sleep 0.05
         done
         """);
@@ -70,14 +82,15 @@ internal sealed record EtcdProcess(
             ? new UnixUser(user, group) : null);
 
     public static IReadOnlyList<EtcdProcess> Read(RemoteAnswer answer)
-        => [.. answer.Rows("etcd", 6).Select(ReadFields).OfType<EtcdProcess>()];
+        => [.. answer.Rows("etcd", 6).Select(fields => ReadFields(fields, answer)).OfType<EtcdProcess>()];
 
     /// <summary>
     /// Whether the process uses the member's data directory or ports, whatever its --name. Changing the member's manifest would stop it.
     /// </summary>
     public bool IsOf(EtcdTopology topology, EtcdMember member)
     {
-        bool usesData = HoldsData || (!HoldsOtherData && Settings["data-dir"] == topology.DataDirectory);
+        bool willOpenData = !HoldsOtherData && !HasOtherView && Settings["data-dir"] == topology.DataDirectory;
+        bool usesData = HoldsData || HasMountedData || willOpenData;
         return usesData || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
     }
 
@@ -88,10 +101,11 @@ internal sealed record EtcdProcess(
     public override string ToString()
     {
         string container = Container.Length < 12 ? "" : ", container " + Container[..12];
-        return $"{Settings["name"] ?? "default"} (process {Id}{container}, data in {Settings["data-dir"] ?? "the default directory"})";
+        string pod = Pod is null ? "" : ", Pod " + Pod;
+        return $"{Settings["name"] ?? "default"} (process {Id}{pod}{container}, data in {Settings["data-dir"] ?? "the default directory"})";
     }
 
-    private static EtcdProcess? ReadFields(string[] fields)
+    private static EtcdProcess? ReadFields(string[] fields, RemoteAnswer answer)
     {
         if (fields[5].Split(PartSeparator) is not [var arguments, var environment, var config]
             || !int.TryParse(fields[0], NumberStyles.None, CultureInfo.InvariantCulture, out int id)
@@ -104,10 +118,15 @@ internal sealed record EtcdProcess(
         IEnumerable<int> ports = fields[4].Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(p => int.Parse(p, NumberStyles.HexNumber, CultureInfo.InvariantCulture));
         EtcdCommandLine settings = EtcdCommandLine.Read(words, Words(environment), Words(config));
+        string[] place = answer.Rows("etcd-place", 3).FirstOrDefault(row => row[0] == fields[0]) ?? ["", "", ""];
         return new EtcdProcess(id, startedAt, fields[2], fields[3] == "yes", [.. ports.Distinct()], words, settings)
         {
             HoldsOtherData = fields[3] is "other" or ['/', ..],
             OtherDataDirectory = fields[3].StartsWith('/') ? fields[3] : null,
+            HasMountedData = fields[3] == "mounted",
+            HasOtherView = fields[3] == "hidden",
+            Unit = place[1].Length > 0 ? place[1] : null,
+            Pod = place[2].Length > 0 ? place[2] : null,
         };
     }
 

@@ -7,22 +7,26 @@ namespace EtcdHa.Core.Host;
 /// <param name="State">The answer of <c>systemctl is-active</c>, such as inactive or failed.</param>
 internal sealed record EtcdUnit(string Name, string State)
 {
-    /// <summary>Prints <c>unit|PID|NAME</c> for each etcd process. The name is empty if the process is in no service.</summary>
-    public const string RunningScript = """
-        for process in /proc/[0-9]*; do
-            { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
-            printf 'unit|%s|%s\n' "${process#/proc/}" \
-                "$(sed -n 's,^.*/\([^/]*\.service\)$,\1,p' "$process/cgroup" 2>/dev/null | head -n 1)"
-        done
+    // A stopped unit has no process that would show its name, so the unit files are searched for etcd's program.
+    private const string FilesFunction = """
+        etcd_unit_files() {
+            grep -lsE '^ExecStart=([^ ]*/|.*bin/)etcd( |$)' \
+                /etc/systemd/system/*.service /usr/lib/systemd/system/*.service /lib/systemd/system/*.service || :
+        }
 
         """;
 
-    // A stopped unit has no process that would show its name, so the unit files are searched for etcd's program.
-    private const string Script = """
-        {
-            grep -lsE '^ExecStart=([^ ]*/|.*bin/)etcd( |$)' \
-                /etc/systemd/system/*.service /usr/lib/systemd/system/*.service /lib/systemd/system/*.service || :
-        } | while IFS= read -r file; do
+    /// <c>etcd_journal OPTION…</c> prints what etcd has logged in a system service. Any user can log under the name etcd.
+    public const string JournalFunction = FilesFunction + """
+        etcd_journal() {
+            for file in $(etcd_unit_files); do set -- "$@" -u "${file##*/}"; done
+            journalctl -t etcd -u '*etcd*.service' --no-pager -q "$@" 2>/dev/null
+        }
+
+        """;
+
+    private const string Script = FilesFunction + """
+        etcd_unit_files | while IFS= read -r file; do
             name=${file##*/}
             case $name in *@.service) continue ;; esac
             printf 'etcd-service|%s|%s|%s\n' "$name" \
@@ -46,8 +50,8 @@ internal sealed record EtcdUnit(string Name, string State)
 
     /// <summary>Finds the unit of a member. The result is null if there is none, or if the choice is unclear.</summary>
     public static HostQuery<EtcdUnit?> Query(HostQuery<HostEtcd> etcd) => new(
-        (RunningScript + Script).ReplaceLineEndings("\n"),
-        answer => answer.Of(etcd).Own is [{ } running, ..] ? ReadRunning(answer, running) : ReadStopped(answer));
+        Script.ReplaceLineEndings("\n"),
+        answer => answer.Of(etcd).Own is [{ } running, ..] ? Of(running) : ReadStopped(answer));
 
     public static EtcdUnit? ReadStopped(RemoteAnswer answer)
     {
@@ -60,8 +64,5 @@ internal sealed record EtcdUnit(string Name, string State)
         return unit is null ? null : new EtcdUnit(unit[0], unit[1]);
     }
 
-    private static EtcdUnit? ReadRunning(RemoteAnswer answer, EtcdProcess process)
-        => answer.Rows("unit", 2).FirstOrDefault(row => row[0] == $"{process.Id}") is [_, { Length: > 0 } name]
-            ? new(name, "active")
-            : null;
+    private static EtcdUnit? Of(EtcdProcess running) => running.Unit is null ? null : new(running.Unit, "active");
 }

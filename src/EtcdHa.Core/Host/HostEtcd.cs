@@ -11,7 +11,7 @@ using EtcdHa.Core.Host.Kubelet;
 namespace EtcdHa.Core.Host;
 
 /// <summary>The state of etcd on one host, read from the host's processes and files rather than through etcd's API.</summary>
-/// <param name="All">The etcd processes, except those of a user unrelated to the member.</param>
+/// <param name="All">The etcd processes, except those of unrelated Pods and users.</param>
 /// <param name="Own">The processes that use the member's data directory or ports.</param>
 /// <param name="IsKubeletRunning">Without a running kubelet, the manifest has no effect.</param>
 /// <param name="Manifest">Null if there is none. If a manifest exists, etcd may start at any moment.</param>

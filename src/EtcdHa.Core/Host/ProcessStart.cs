@@ -1,5 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
@@ -9,31 +10,37 @@ namespace EtcdHa.Core.Host;
 /// </summary>
 internal static class ProcessStart
 {
-    public const string ApiServer = "kube-apiserver";
-    public const string Etcd = "etcd";
+    private const string ApiServer = "kube-apiserver";
+    private const string Etcd = "etcd";
 
-    // Start times are rounded up to a whole second. Processes outside the host's network namespace belong to unrelated pods.
+    // Start times are rounded up to a whole second.
     private const string Function = """
         started() {
             boot=$(sed -n 's/^btime //p' /proc/stat)
-            for process in /proc/[0-9]*; do
-                { read -r comm < "$process/comm"; } 2>/dev/null || continue
-                [ "$comm" = "$1" ] || continue
-                [ "$(readlink "$process/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
-                stat=$(cat "$process/stat" 2>/dev/null) || continue
-                set -- "$1" ${stat##*) }
-                [ "$2" = Z ] || printf 'started|%s\n' "$((boot + ${21} / 100 + 1))"
+            for id in $(processes_of "$@"); do
+                { read -r stat < "/proc/$id/stat"; } 2>/dev/null || continue
+                set -- ${stat##*) }
+                printf 'started|%s\n' "$((boot + ${20} / 100 + 1))"
             done
         }
 
         """;
 
-    public static HostQuery<bool> IsRunning(string program)
-        => new($"{Function}started {program}", answer => answer.Values("started").Length > 0);
+    public static HostQuery<bool> IsApiServerRunning { get; }
+        = new(Script(ProcessScan.KubernetesFolder, ApiServer), answer => answer.Values("started").Length > 0);
 
-    /// <summary>Whether the program has been running since before the file was last modified.</summary>
-    public static HostQuery<bool> IsBeforeChangeOf(string program, string path) => new(
-        $"{Function}started {program}",
+    /// <summary>Whether the API server has been running since before the file was last modified.</summary>
+    public static HostQuery<bool> IsApiServerOlderThan(string path) => IsOlder(Script(ProcessScan.KubernetesFolder, ApiServer), path);
+
+    /// <summary>Whether etcd has been running since before the file was last modified.</summary>
+    public static HostQuery<bool> IsEtcdOlderThan(string path, EtcdTopology topology)
+        => IsOlder(Script(topology.DataDirectory, Etcd), path);
+
+    private static string Script(string directory, string program)
+        => $"{ProcessScan.Functions}{Function}started {PosixShell.Join(directory, program)}";
+
+    private static HostQuery<bool> IsOlder(string script, string path) => new(
+        script,
         answer => answer.Values("started").Any(s => long.Parse(s, CultureInfo.InvariantCulture) < answer.State.Paths[path].ModifiedAt))
     {
         Steps = [new PendingFileStep(path, "", 0)],

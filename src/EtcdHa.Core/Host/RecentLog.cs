@@ -57,7 +57,7 @@ internal sealed partial record RecentLog(IReadOnlyList<LogEvent> Events, TimeSpa
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
         string read = topology.ManagedBy == EtcdManager.Systemd
-            ? $"of_service\n{{\n{EtcdUnit.RunningScript}}} | service_restarts"
+            ? $"{ProcessScan.Functions}{EtcdUnit.JournalFunction}of_service\nservice_restarts {PosixShell.Quote(topology.DataDirectory)}"
             : "of_pod";
         string script = $"{ShellScript.Load("recent-log.sh")}{{\nhost_time\n{read}\n}} 2>/dev/null || :";
         return new(script.ReplaceLineEndings("\n"), answer => Read(answer, answer.Of(etcd))) { Needs = [etcd, LastIntervention.Query] };

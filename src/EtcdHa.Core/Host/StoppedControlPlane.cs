@@ -65,10 +65,11 @@ internal sealed class StoppedControlPlane
         answer => answer.Values("control-plane-stopped").Contains(Folder));
 
     public HostQuery<ControlPlanePods> Query => field ??= new(
-        MoveAsideScript.EndProcesses + $$"""
+        ProcessScan.Functions + $$"""
+        # shellcheck disable=SC2043
         for name in {{Names}}; do
             if [ -e "{{Running}}/$name.yaml" ] || [ -e "{{Folder}}/$name.yaml" ]; then echo "component-manifest|$name"; fi
-            [ -z "$(on_host_network "$name")" ] || echo "component-process|$name"
+            [ -z "$(processes_of {{ProcessScan.KubernetesFolder}} "$name")" ] || echo "component-process|$name"
             for file in {{Running}}/*; do
                 [ "${file##*/}" = "$name.yaml" ] || ! grep -qsE "^[^#]*image.*$name" "$file" || printf 'component-copy|%s\n' "$file"
             done
@@ -109,7 +110,7 @@ internal sealed class StoppedControlPlane
         // A kubelet whose API server keeps running normally stops the pods by itself, and is then not restarted.
         int patience = _components.Contains(ApiServer) ? 0 : KubeletSeconds * 2;
         string script = string.Create(CultureInfo.InvariantCulture, $$"""
-            processes() { on_host_network {{Names}}; }
+            processes() { processes_of {{ProcessScan.KubernetesFolder}} {{Names}}; }
             mkdir -p -- "$stopped"
             for name in {{Names}}; do
                 sources='{{Sources}}'

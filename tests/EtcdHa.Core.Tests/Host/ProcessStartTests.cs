@@ -20,11 +20,10 @@ public sealed class ProcessStartTests
             File.SetLastWriteTimeUtc(host[CaPath], DateTime.UtcNow.AddHours(hours));
             Assert.Equal(
                 isTooOld,
-                await host.Session.QueryAsync(
-                    ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, CaPath), TestContext.Current.CancellationToken));
+                await host.Session.QueryAsync(ProcessStart.IsApiServerOlderThan(CaPath), TestContext.Current.CancellationToken));
         }
 
-        Assert.True(await host.Session.QueryAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
+        Assert.True(await host.Session.QueryAsync(ProcessStart.IsApiServerRunning, TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -36,7 +35,7 @@ public sealed class ProcessStartTests
         File.CreateSymbolicLink(program, "/usr/bin/dash");
         using HostProcess server = one.Start(program, "-c", "read -r line; :");
 
-        Assert.True(await one.Session.QueryAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
-        Assert.False(await other.Session.QueryAsync(ProcessStart.IsRunning(ProcessStart.ApiServer), TestContext.Current.CancellationToken));
+        Assert.True(await one.Session.QueryAsync(ProcessStart.IsApiServerRunning, TestContext.Current.CancellationToken));
+        Assert.False(await other.Session.QueryAsync(ProcessStart.IsApiServerRunning, TestContext.Current.CancellationToken));
     }
 }

@@ -12,14 +12,18 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>What etcd, the kubelet and the kernel have logged on a host. A failed check is a cause only if this supports it.</summary>
 /// <param name="Log">etcd's last lines, oldest first.</param>
 /// <param name="RecentLog">Those of the last half minute.</param>
-/// <param name="KubeletLog">The kubelet's lines of the last minute.</param>
+/// <param name="KubeletLog">The kubelet's lines of the last minute, except those about ordinary Pods.</param>
 internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLine[] Log, LogLine[] RecentLog, string[] KubeletLog)
 {
     private const int RecentSeconds = 30;
 
+    // Since Linux 4.19, the line before names the victim's control group, which shows the process of a user or of an ordinary Pod.
     private const string KernelScript = """
-        journalctl -k --since -10min --no-pager -q -o cat 2>/dev/null | grep -E 'Killed process [0-9]+ \(etcd\)' |
-            tail -n 1 | sed 's/^/oom|/'
+        journalctl -k --since -10min --no-pager -q -o cat 2>/dev/null | sed -n -E '
+            /^oom-kill:/h
+            /Killed process [0-9]+ \(etcd\)/!d
+            G
+            /task_memcg=[^,]*(user\.slice|pod[0-9a-f]{8}[-_])/!P' | tail -n 1 | sed 's/^/oom|/'
         """;
 
     private static readonly string KubeletScript = $"""
@@ -29,9 +33,9 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
         """;
 
     // systemd's own lines about the unit say whether the OOM killer has killed etcd.
-    private static readonly string ServiceScript = $"""
-        journalctl -t etcd --since -10min -n 60 --no-pager -q -o cat 2>/dev/null | cut -c1-2000 | sed 's/^/service-log|/'
-        journalctl -t etcd --since -{RecentSeconds}s -n 200 --no-pager -q -o cat 2>/dev/null | cut -c1-2000 | sed 's/^/service-recent|/'
+    private static readonly string ServiceScript = EtcdUnit.JournalFunction + $"""
+        etcd_journal --since -10min -n 60 -o cat | cut -c1-2000 | sed 's/^/service-log|/'
+        etcd_journal --since -{RecentSeconds}s -n 200 -o cat | cut -c1-2000 | sed 's/^/service-recent|/'
         journalctl _PID=1 --since -2min --no-pager -q -o cat 2>/dev/null | grep -E '^[^ ]*etcd[^ ]*: .*(OOM killer|oom-kill)' |
             tail -n 1 | sed 's/^/oom|/'
         """;
@@ -75,10 +79,12 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
 
         HostSymptoms Read(HostAnswer answer)
         {
+            string[] kubeletLog = [.. answer.Values("kubelet-log").Where(line => !WorkloadUid().IsMatch(line))];
+
             // Until restored data has run, the log is that of the data before it.
             if (answer.Of(restore) is { HasStarted: false } record && record.HasReplacedDataOf(answer.Of(etcd)) && !answer.Of(etcd).MayRun)
             {
-                return new(answer.Of(etcd), answer.Of(unit), Log: [], RecentLog: [], answer.Values("kubelet-log"));
+                return new(answer.Of(etcd), answer.Of(unit), Log: [], RecentLog: [], kubeletLog);
             }
 
             string[] lines = [.. EtcdLog.Lines(answer)];
@@ -95,7 +101,7 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
                 answer.Of(etcd), answer.Of(unit),
                 [.. EtcdLog.Parse(lines), .. answer.Values("service-log").Select(LogLine.Parse)],
                 [.. EtcdLog.Parse(recent), .. answer.Values("service-recent").Select(LogLine.Parse)],
-                answer.Values("kubelet-log"))
+                kubeletLog)
             {
                 LastLine = lines.LastOrDefault(),
                 RejectedFlag = EtcdLog.RejectedFlag(lines),
@@ -129,4 +135,8 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
 
     [GeneratedRegex("[/\"]etcd-[a-z0-9]")]
     private static partial Regex EtcdPodName();
+
+    // The UID of a static pod has no dashes.
+    [GeneratedRegex("(podUID=\"?|Error syncing pod )[0-9a-f]{8}-")]
+    private static partial Regex WorkloadUid();
 }

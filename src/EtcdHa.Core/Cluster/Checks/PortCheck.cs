@@ -12,8 +12,9 @@ namespace EtcdHa.Core.Cluster.Checks;
 internal sealed class PortCheck : IHostCheck
 {
     // Of an etcd's command line, the script reports only the name and the data directory, because other arguments may contain secrets.
-    public HostQuery Query(CheckSubject subject) => new(HostProcesses.UidFunction + $$"""
-        owner=$(stat -L -c %u -- {{PosixShell.Quote(subject.Topology.DataDirectory)}} 2>/dev/null) || owner=0
+    public HostQuery Query(CheckSubject subject) => new(ProcessScan.Functions + $$"""
+        data={{PosixShell.Quote(subject.Topology.DataDirectory)}}
+        owner=$(stat -L -c %u -- "$data" 2>/dev/null) || owner=0
         ports={{PosixShell.Quote(string.Join('|', Desired(subject).Select(w => w.Key.Port).Distinct()))}}
         if command -v ss >/dev/null; then name=ss
             # ss finds no owner for the socket of a process that starts or exits meanwhile, such as a crash-looping etcd.
@@ -25,8 +26,12 @@ internal sealed class PortCheck : IHostCheck
         else sockets=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null) || sockets=; name=tcp; fi
         echo 'sockets|'
         printf '%s\n' "$sockets" | sed "s/^/$name|/"
-        for pid in $(printf '%s\n' "$sockets" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u); do
-            program=$(cat "/proc/$pid/comm" 2>/dev/null) || continue
+        # The scan comes after ss, so that it cannot miss an etcd that has just started.
+        etcds=
+        for pid in $(processes_of "$data" etcd); do etcds="$etcds|pid=$pid,"; done
+        for pid in $(printf '%s\n' "$sockets" | grep -E ":($ports) $etcds" | grep -o 'pid=[0-9]*' | sort -u); do
+            pid=${pid#pid=}
+            { read -r program < "/proc/$pid/comm"; } 2>/dev/null || continue
             unit=$(sed -n -e 's/^[0-9]*:name=systemd:.*\/\([^/]*\.[a-z]*\)$/\1/p' -e 's/^0::.*\/\([^/]*\.[a-z]*\)$/\1/p' \
                 "/proc/$pid/cgroup" 2>/dev/null | head -n 1)
             user=$(uid "$pid")
@@ -35,7 +40,7 @@ internal sealed class PortCheck : IHostCheck
             [ -n "$arguments" ] || continue
             printf 'process|%s|%s|%s\n' "$pid" "$unit" "$program"
             [ "$program" = etcd ] || continue
-            case $user in 0 | "$owner") ;; *) printf 'etcd|%s|user|%s\n' "$pid" "$user" ;; esac
+            case $user:$etcds in 0:*"=$pid,"* | "$owner":*"=$pid,"*) ;; *) printf 'etcd|%s|user|%s\n' "$pid" "$user" ;; esac
             printf '%s\n' "$arguments" |
                 sed -n -e '/^--*\(name\|data-dir\)$/{' -e N -e 's/\n/=/' -e '}' -e "s/^--*\(name\|data-dir\)=/etcd|$pid|\1|/p"
         done
@@ -74,8 +79,8 @@ internal sealed class PortCheck : IHostCheck
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(CheckSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // The member's own etcd has the member's name and data directory on its command line, and runs as root or as the owner of that
-    // directory.
+    // The member's own etcd has the member's name and data directory on its command line, counts in the scan of processes, and runs
+    // as root or as the owner of that directory.
     private static IEnumerable<Listener> Listeners(CheckSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);

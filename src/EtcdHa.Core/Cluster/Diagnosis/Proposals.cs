@@ -287,7 +287,7 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public string[] StopCommands(string? unit) => Topology.ManagedBy == EtcdManager.Systemd
         ? [$"systemctl stop {PosixShell.Word(unit ?? "etcd")}"]
-        : [MoveManifestAside, "timeout 120 " + ShellSteps.Shell("while pgrep -x etcd >/dev/null; do sleep 1; done")];
+        : [MoveManifestAside, "timeout 120 " + ShellSteps.Shell("while pgrep --ns 1 --nslist net -x etcd >/dev/null; do sleep 1; done")];
 
     public Proposal StopEmptyVoter(HostFacts host) => StopByHand(
         Topology.Members.Count == 1

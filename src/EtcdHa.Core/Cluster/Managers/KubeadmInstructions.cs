@@ -16,9 +16,12 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
 {
     private const string CertificateConfig = KubeadmNode.Folder + "/kubeadm-certificates.yaml";
 
-    /// <summary>The components keep no state, and the kubelet starts them again. The kernel shortens process names.</summary>
+    /// <summary>
+    /// The components keep no state, and the kubelet starts them again. The kernel shortens process names. Processes outside the host's
+    /// network belong to ordinary Pods.
+    /// </summary>
     public static string[] RestartControlPlane { get; } =
-        [Shell("pkill -KILL -x \"kube-(apiserver|controller|scheduler)\" || :"), "systemctl restart kubelet"];
+        [Shell("pkill -KILL --ns 1 --nslist net -x \"kube-(apiserver|controller|scheduler)\" || :"), "systemctl restart kubelet"];
 
     private static string AwaitApiServer => $"timeout 300 {Shell($"until {Kubectl} get --raw /readyz; do sleep 2; done")}";
 

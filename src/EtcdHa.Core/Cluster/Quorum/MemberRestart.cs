@@ -121,7 +121,8 @@ internal static class MemberRestart
         if (output.ExitCode == MoveAsideScript.StillRunning)
         {
             throw new EtcdHostException(
-                EtcdError.EtcdStopTimeout, session.HostName, StopTimeout.TotalSeconds, topology.DataDirectory, "the kubelet is running")
+                EtcdError.EtcdStopTimeout, session.HostName, StopTimeout.TotalSeconds, topology.DataDirectory, "the kubelet is running",
+                MoveAsideScript.DataUser(output))
             {
                 Subject = member,
             };

@@ -164,7 +164,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 (_, IReadOnlyList<StepChange> changes) = await _files.CompareAsync(member, session, token);
                 (IReadOnlyList<EtcdCaProbe> seen, string? failure) = await verification.TryAsync(member, token);
                 bool hasRead = verification.CanProbeBothCas
-                    || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.MemberCaPath), token);
+                    || !await session.QueryAsync(ProcessStart.IsEtcdOlderThan(_files.MemberCaPath, context.Topology), token);
                 if (failure is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
                 {
                     done.Add(Row(phase, session, member, [.. changes.Select(c => c.ToResult())], seen));

@@ -68,7 +68,7 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
     }
 
     private static Task<bool> IsStaleAsync(ApiServerHost host, string caFile, CancellationToken cancellationToken)
-        => host.Session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.ApiServer, caFile), cancellationToken);
+        => host.Session.QueryAsync(ProcessStart.IsApiServerOlderThan(caFile), cancellationToken);
 
     private Task<EtcdStepResult[]> RestartAsync(ApiServerHost host, CancellationToken cancellationToken)
     {

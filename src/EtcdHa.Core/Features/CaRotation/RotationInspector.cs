@@ -98,7 +98,7 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
             {
                 IPAddress own = IPAddress.Parse(member.Address);
                 HostQuery<IReadOnlyList<IPAddress>> connected = ClientConnections.Query(member.EffectiveClientPort(context.Topology));
-                HostQuery<bool> apiServer = ProcessStart.IsRunning(ProcessStart.ApiServer);
+                HostQuery<bool> apiServer = ProcessStart.IsApiServerRunning;
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {

@@ -27,7 +27,7 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
     public static HostQuery<string[]?> FailingTypesQuery { get; } = new(
         """
         set -- /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log
-        [ ! -f "$1" ] || find -L "$@" -mmin -1 -exec tail -q -n 30 {} + | sed -n '
+        [ ! -f "$1" ] || find -L "$@" ! -path '*-????-????-????-????????????/*' -mmin -1 -exec tail -q -n 30 {} + | sed -n '
             /rpc error/d; /etcdserver/d; /context /d
             s/.*cacher (\([a-z][a-z0-9.-]*\)): unexpected ListAndWatch error: failed to list.*/failing-type|\1/p
             s/.*unexpected ListAndWatch error: failed to list.*/failing-type|/p

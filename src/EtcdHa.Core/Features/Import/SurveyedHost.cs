@@ -32,9 +32,8 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
 
     private const string StoppedApiServer = StoppedControlPlane.RestoreFolder + "/kube-apiserver.yaml";
 
-    // Detects the two kinds of etcd that another tool manages: one that runs as its own systemd unit, and the stacked etcd of a control
-    // plane node. An etcd counts as stacked if the host's API server connects to it through a loopback address.
-    private const string Script = EtcdUnit.RunningScript + $"""
+    // An etcd counts as stacked if the host's API server connects to it through a loopback address.
+    private const string Script = $"""
         api_server=/etc/kubernetes/manifests/kube-apiserver.yaml
         [ -e "$api_server" ] || api_server={StoppedApiServer}
         sed -n "s/^ *- *[\"']*--etcd-servers=\([^\"' ]*\).*/etcd-servers|\1/p" "$api_server" 2>/dev/null || :
@@ -210,7 +209,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
         bool hasManifest = (inspected.Etcd.Manifest ?? inspected.Etcd.Stopped) is not null;
         MovedManifest? moved = hasManifest ? null : await session.QueryAsync(MovedManifest.Query, cancellationToken);
         bool isPod = hasManifest || (moved is not null && inspected.Etcd.All.Any(etcd => etcd.Container.Length > 0));
-        SurveyedHost? found = isPod ? null : await OfServiceAsync(session, inspected, [.. answer.Rows("unit", 2)], cancellationToken);
+        SurveyedHost? found = isPod ? null : await OfServiceAsync(session, inspected, cancellationToken);
         if (found is null && (isPod || moved is not null || mayGuess))
         {
             found = OfStaticPod(inspected, answer, moved);
@@ -355,19 +354,9 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
         };
     }
 
-    // The process query ignores an etcd that runs neither as root nor as the owner of the given directory. A system service is trusted
-    // whatever its user, so it is queried again with its own /proc directory, which belongs to that user.
-    private static async Task<SurveyedHost?> OfServiceAsync(
-        HostSession session, HostFacts host, string[][] units, CancellationToken cancellationToken)
+    private static async Task<SurveyedHost?> OfServiceAsync(HostSession session, HostFacts host, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdProcess> running = host.Etcd.All;
-        if (running.Count == 0
-            && Array.Find(units, u => u[1].Length > 0 && !u[1].StartsWith("user@", StringComparison.Ordinal)) is [var id, _])
-        {
-            running = await session.QueryAsync(EtcdProcess.Query(Unknown with { DataDirectory = "/proc/" + id }), cancellationToken);
-        }
-
-        if (running is not [{ } etcd, ..])
+        if (host.Etcd.All is not [{ } etcd, ..])
         {
             return await OfStoppedServiceAsync(session, host, cancellationToken);
         }
@@ -378,8 +367,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
             ManagedBy = EtcdManager.Systemd,
             WorkingDirectory = $"/proc/{etcd.Id}/cwd",
             Service = await session.QueryAsync(ServiceSettings.Query(etcd), cancellationToken),
-            Evidence = Array.Find(units, u => u[0] == $"{etcd.Id}") is [_, { Length: > 0 } unit] ? unit
-                : $"etcd runs, but {MemberSteps.ManifestPath} does not exist",
+            Evidence = etcd.Unit ?? $"etcd runs, but {MemberSteps.ManifestPath} does not exist",
         };
         string directory = service.DataDirectory;
         bool isRelative = directory.StartsWith("/proc/", StringComparison.Ordinal);

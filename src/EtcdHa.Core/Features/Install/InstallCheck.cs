@@ -132,7 +132,7 @@ internal sealed record InstallCheck
         async Task<IReadOnlyList<CheckedFile>> ObserveAsync(HostSession session, MemberTarget target, CancellationToken token)
         {
             HostQuery<IReadOnlyList<CheckedFile>> files = FilesOf(target);
-            return (await session.QueryAsync([files, EtcdProcess.WaitForAny], token)).Of(files);
+            return (await session.QueryAsync([files, EtcdProcess.WaitForAny(context.Topology)], token)).Of(files);
         }
     }
 

@@ -155,7 +155,11 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             ShortTimeout, cancellationToken);
         if (output.ExitCode == MoveAsideScript.InUse)
         {
-            throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory) { Subject = target.Member };
+            throw new EtcdHostException(
+                EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory, MoveAsideScript.DataUser(output))
+            {
+                Subject = target.Member,
+            };
         }
 
         output.ThrowIfFailed();

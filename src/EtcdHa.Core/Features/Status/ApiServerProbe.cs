@@ -15,10 +15,11 @@ namespace EtcdHa.Core.Features.Status;
 internal sealed class ApiServerProbe(
     ClusterFacts facts, ControlPlaneCheck host, HostSession session, EtcdClusterClient etcd, TimeProvider clock)
 {
+    // The UID of a static pod has no dashes. Other Pods can also have a container named kube-apiserver.
     private static readonly HostQuery<string[]> LogQuery = new(
         """
-        find -L /var/log/pods -path '*/kube-apiserver/*.log' -type f -mmin -10 2>/dev/null | xargs -r ls -1trL | tail -n 2 |
-            xargs -r tail -q -n 40 | cut -c1-4000 | sed 's/^/apiserver-log|/'
+        find -L /var/log/pods -path '*/kube-apiserver/*.log' ! -path '*-????-????-????-????????????/*' -type f -mmin -10 2>/dev/null |
+            xargs -r ls -1trL | tail -n 2 | xargs -r tail -q -n 40 | cut -c1-4000 | sed 's/^/apiserver-log|/'
         """.ReplaceLineEndings("\n"),
         answer => answer.Values("apiserver-log"));
 

@@ -87,7 +87,8 @@ internal static class MemberRemover
             string kubelet = unit.IsRunning
                 ? "the kubelet is running"
                 : $"the kubelet is {unit.ActiveState} ({unit.SubState}), and only the kubelet can stop a static pod";
-            throw new EtcdHostException(EtcdError.EtcdStopTimeout, session.HostName, wait.TotalSeconds, paths.Data, kubelet)
+            throw new EtcdHostException(
+                EtcdError.EtcdStopTimeout, session.HostName, wait.TotalSeconds, paths.Data, kubelet, MoveAsideScript.DataUser(output))
             {
                 Subject = host.Member,
             };
@@ -103,7 +104,7 @@ internal static class MemberRemover
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}
         unit={{PosixShell.Quote(kubelet.LoadState)}}
         data={{PosixShell.Quote(paths.Data)}} pki={{PosixShell.Quote(paths.Certificates)}}
-        if in_use "$data"; then echo "etcd uses $data" >&2; exit {{MoveAsideScript.InUse}}; fi
+        require_unused "$data"
         for file in {{PosixShell.Join(paths.Kubelet)}}; do
             if [ -e "$file" ]; then aside "$file" "$file.$stamp"; restart=1; fi
         done

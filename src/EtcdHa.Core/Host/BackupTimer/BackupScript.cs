@@ -84,6 +84,6 @@ internal static class BackupScript
         {{ShellScript.Load("backup-retention.sh")}}
         {{SELinux.Functions}}selinux_hint={{PosixShell.Quote(SELinux.Hint)}}
         {{Confinement.Definition}}confined() { {{Confinement.Command}} "$@"; }
-        {{HostProcesses.UidFunction}}{{ShellScript.Load("backup.sh")}}
+        {{ProcessScan.Functions}}{{ShellScript.Load("backup.sh")}}
         """).ReplaceLineEndings("\n");
 }

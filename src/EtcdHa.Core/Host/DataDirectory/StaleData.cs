@@ -68,7 +68,8 @@ internal static class StaleData
                 RemoteOutput output = await session.ChangeAsync("move the data aside", script, MoveTimeout, cancellationToken);
                 if (output.ExitCode == MoveAsideScript.InUse)
                 {
-                    throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, data) { Subject = data };
+                    string process = MoveAsideScript.DataUser(output);
+                    throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, data, process) { Subject = data };
                 }
 
                 output.ThrowIfFailed();

@@ -38,10 +38,10 @@ internal static class MoveAsideScript
     /// <summary>The shell functions that move etcd's data aside, and check whether processes are still running.</summary>
     /// <remarks><c>data_aside DIRECTORY LOG</c> moves the "member" folder into a new sibling of the data directory, or renames it in place
     /// if the data directory is a mount point or a link. The data directory itself never moves. LOG, the write-ahead log directory, is
-    /// renamed if it is outside "member". The data is in use if a process holds the flock on its database, or if an etcd of the script's
-    /// own user has the directory on its command line. <c>runs PID:START …</c> checks whether any of these processes is still
-    /// running.</remarks>
-    public const string Functions = Aside + """
+    /// renamed if it is outside "member". The data is in use if a process holds the flock on its database, if an etcd has opened or mounted
+    /// it, or if the host's own etcd sees it and has it on its command line. <c>runs PID:START …</c> checks whether any of these
+    /// processes is still running.</remarks>
+    public static string Functions { get; } = ProcessScan.Functions + Aside + """
         stamp=$(date -u +%Y%m%dT%H%M%SZ)
         is_mount() { cut -d' ' -f5 /proc/self/mountinfo | grep -Fxq -e "$(cd -- "$1" && pwd -P)"; }
         runs() {
@@ -53,17 +53,22 @@ internal static class MoveAsideScript
             return 1
         }
         in_use() {
-            for process in /proc/[0-9]*; do
-                { read -r comm < "$process/comm"; } 2>/dev/null || continue
-                [ "$comm" = etcd ] && [ -O "$process" ] || continue
-                if { tr '\000' '\n' < "$process/cmdline"; } 2>/dev/null | sed 's/^--*data-dir=//' | grep -Fxq -e "$1"; then return 0; fi
+            for id in $(processes_of "$1" etcd); do
+                read_cgroup "$id"
+                data_user="process $id${pod:+, Pod $(pod_name)}"
+                if is_workload "$id" || has_database "$id" "$1"; then return 0; fi
+                if has_other_view "$id" "$1"; then continue; fi
+                if { tr '\000' '\n' < "/proc/$id/cmdline"; } 2>/dev/null | sed 's/^--*data-dir=//' | grep -Fxq -e "$1"; then return 0; fi
             done
+            data_user=
             [ -f "$1/member/snap/db" ] || return 1
             ! flock -n "$1/member/snap/db" true
         }
+        print_data_user() { if in_use "$1" && [ -n "$data_user" ]; then printf 'data-user|%s\n' "$data_user"; fi; }
+        require_unused() { if in_use "$1"; then print_data_user "$1"; echo "etcd uses $1 ($data_user)" >&2; exit 78; fi; }
         data_aside() {
             [ -d "$1/member" ] || return 0
-            if in_use "$1"; then echo "etcd uses $1" >&2; exit 78; fi
+            require_unused "$1"
             case $2 in "$1"/member/*) ;; *) aside "$2" "$2.$stamp" ;; esac
             if [ -L "$1" ] || is_mount "$1"; then aside "$1/member" "$1/member.$stamp"
             else mkdir -p -- "$1.$stamp"; aside "$1/member" "$1.$stamp/member"; fi
@@ -71,8 +76,11 @@ internal static class MoveAsideScript
 
         """;
 
-    /// <summary>The shell functions that stop a static pod on a Kubernetes node.</summary>
+    /// <summary>The shell functions that stop a static pod on a Kubernetes node. Requires <see cref="Functions"/>.</summary>
     public static string EndProcesses { get; } = ShellScript.Load("end-processes.sh") + "\n";
+
+    /// <summary>Names the process after <see cref="InUse"/> or <see cref="StillRunning"/>.</summary>
+    public static string DataUser(RemoteOutput output) => output.Answer.Value("data-user") ?? "process unknown";
 
     /// <summary>
     /// Returns a script that stops etcd by moving its manifest away, and waits until the member's processes have exited and the data is not
@@ -119,7 +127,7 @@ internal static class MoveAsideScript
             while :; do
                 if runs {{string.Join(' ', etcds)}} || in_use {{PosixShell.Quote(data)}}; then
                     calm=0
-                    {{kill}}[ "$(uptime)" -lt "$deadline" ] || exit {{StillRunning}}
+                    {{kill}}[ "$(uptime)" -lt "$deadline" ] || { print_data_user {{PosixShell.Quote(data)}}; exit {{StillRunning}}; }
                 else
                     calm=$((calm + 1))
                     [ "$calm" -lt {{(isForGood ? 4 * calmSeconds : 1)}} ] || break

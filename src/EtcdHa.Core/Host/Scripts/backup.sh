@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154,SC2164
 # The body of the script that the backup timer runs. BackupScript.cs adds "set -eu", the functions uid, lacks_disk, enqueue, copy_queued,
-# those of cluster-records.sh, timeline.sh and backup-retention.sh, and these variables: $endpoint, $data, $ca_file, $client, $client_key,
-# $interval, $time_of_day, $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test and $uid_key.
+# those of processes.sh, cluster-records.sh, timeline.sh and backup-retention.sh, and these variables: $endpoint, $data, $ca_file, $client,
+# $client_key, $interval, $time_of_day, $leader_time, $max_age, $reserve, $folder, $status, $record_key, $leader_test and $uid_key.
 # It also adds is_enforcing and $selinux_hint.
 # "confined FOLDER PROGRAM" runs a program without root rights. What that program prints or writes is not trusted either.
 
@@ -45,17 +45,15 @@ trap 'is_stopped=yes; end 1 "the backup was stopped before it finished"' HUP INT
 mkdir -p -- "$folder"
 cd -- "$folder"
 
-# Anybody, including root in a container, can name a process etcd. Take etcdctl only from a process that has the member's data open.
+# Take etcdctl only from a process of root or of the data's owner that has the member's data open.
 owner=$(stat -L -c %u -- "$data") || owner=0
-db=$(stat -L -c %i:%d -- "$data/member/snap/db") || db=none
 is_running= roots=
-for process in /proc/[0-9]*; do
-    { read -r comm < "$process/comm"; } 2>/dev/null || continue
-    [ "$comm" = etcd ] || continue
-    case $(uid "${process#/proc/}") in 0 | "$owner") ;; *) continue ;; esac
-    case " $(stat -L -c %i:%d -- "$process"/fd/* 2>/dev/null | tr '\n' ' ')" in *" $db "*) is_running=yes ;; *) continue ;; esac
+for etcd in $(processes_of "$data" etcd); do
+    has_database "$etcd" "$data" || continue
+    is_running=yes
+    case $(uid "$etcd") in 0 | "$owner") ;; *) continue ;; esac
     # In a user namespace, the owner of the data can mount a program of their own, which would then get the client key.
-    [ "$(readlink "$process/ns/user")" != "$(readlink /proc/self/ns/user)" ] || roots="$roots $process/root"
+    has_own_namespace "$etcd" user || roots="$roots /proc/$etcd/root"
 done
 [ -n "$is_running" ] || end 1 'etcd is not running on this host'
 # A member that runs as a service has its tools on the host.

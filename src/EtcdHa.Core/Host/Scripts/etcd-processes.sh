@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2086
 # "etcds DATA_DIRECTORY" prints one line for each etcd process. EtcdProcess.cs reads the output.
-# Needs $newline and the functions uid, mentions, config_of and same_file.
+# Needs $newline, processes.sh, and the functions mentions, config_of and same_file.
 
 configured() {
     variables='NAME|DATA_DIR|WAL_DIR|CONFIG_FILE|LISTEN_PEER_URLS|LISTEN_CLIENT_URLS|INITIAL_ADVERTISE_PEER_URLS|INITIAL_CLUSTER'
@@ -24,12 +24,6 @@ listeners() {
     sed -n 's/^ *[^ ]* [^ ]*:\([0-9A-F]*\) [^ ]* 0A [^ ]* [^ ]* [^ ]* *[0-9]* *[0-9]* \([0-9]*\) .*/\1:\2/p' \
         /proc/net/tcp /proc/net/tcp6 2>/dev/null || :
 }
-holds_database() {
-    for descriptor in "$process/fd/"*; do
-        if same_file "$descriptor" "$data/member/snap/db"; then return 0; fi
-    done
-    return 1
-}
 container_in() (
     set -f
     IFS=/-
@@ -45,11 +39,8 @@ container_in() (
 ) 2>/dev/null
 etcds() {
     data=$1
-    for process in /proc/[0-9]*; do
-        { read -r comm < "$process/comm"; } 2>/dev/null || continue
-        [ "$comm" = etcd ] || continue
-        process_user=$(uid "${process#/proc/}")
-        [ "$process_user" = 0 ] || [ "$process_user" = "$(stat -L -c %u -- "$data" 2>/dev/null || echo 0)" ] || continue
+    for id in $(processes_of "$data" etcd); do
+        process=/proc/$id
         { read -r stat < "$process/stat"; } 2>/dev/null || continue
         set -- ${stat##*) }
         [ $# -ge 20 ] && [ "$1" != Z ] || continue
@@ -59,7 +50,9 @@ etcds() {
         environment= config=
         case $arguments in *-config-file*) configured ;; *) if mentions "$process/environ" ETCD_; then configured; fi ;; esac
         open=$newline$(stat -L -c %F:%i:%d -- "$process/fd/"* 2>/dev/null) || :
-        if holds_database; then holds=yes; else holds=; other_data; fi
+        holds=
+        if is_workload "$id"; then holds=mounted; elif has_other_view "$id" "$data"; then holds=hidden; fi
+        if has_database "$id" "$data"; then holds=yes; else other_data; fi
         ports=
         for socket in $(listeners); do
             case $open in *"${newline}socket:${socket#*:}:"*) ports="$ports ${socket%:*}" ;; esac
@@ -69,6 +62,7 @@ etcds() {
             container=$(container_in "$process/mountinfo" /overlay-containers/) || container=
         fi
         printf 'etcd|%s|%s|%s|%s|%s|%s\036%s\036%s\n' \
-            "${process#/proc/}" "$started" "$container" "$holds" "${ports# }" "$arguments" "$environment" "$config"
+            "$id" "$started" "$container" "$holds" "${ports# }" "$arguments" "$environment" "$config"
+        printf 'etcd-place|%s|%s|%s\n' "$id" "$service" "${pod:+$(pod_name)}"
     done
 }

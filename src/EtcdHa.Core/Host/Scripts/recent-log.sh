@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154
 # Prints the warnings, starts, stops and elections at the end of etcd's log. RecentLog.cs reads the output.
-# Needs the function value_after.
+# Needs the function value_after. A service also needs etcd_journal and processes.sh.
 
 # Keeps the last lines of each kind, so that a flood of one warning hides no other. Each line gets the container's restart count.
 noteworthy() {
@@ -35,12 +35,13 @@ of_pod() {
     [ $# = 0 ] || tail -v -c 2097152 -- "$@" | noteworthy
 }
 of_service() {
-    journalctl -t etcd --since -15min -n 10000 --no-pager -q -o short-iso |
+    etcd_journal --since -15min -n 10000 -o short-iso |
         sed -E 's/^([^ ]*) [^ ]* [^ ]*: /\1 stderr F /' | noteworthy
 }
 # systemd counts only its own restarts, since the last start by hand.
-service_restarts() {
-    while IFS='|' read -r _ process unit; do
-        [ -z "$unit" ] || printf 'service-restarts|%s|%s\n' "$process" "$(systemctl show -p NRestarts --value -- "$unit")"
+service_restarts() { # DATA_DIRECTORY
+    for id in $(processes_of "$1" etcd); do
+        read_cgroup "$id"
+        [ -z "$service" ] || printf 'service-restarts|%s|%s\n' "$id" "$(systemctl show -p NRestarts --value -- "$service")"
     done
 }

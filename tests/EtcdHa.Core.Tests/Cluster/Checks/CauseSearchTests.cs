@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Host;
 using static EtcdHa.EtcdFindingId;
 
 namespace EtcdHa.Core.Tests.Cluster.Checks;
@@ -46,6 +47,33 @@ public sealed class CauseSearchTests : IDisposable
         Assert.Equal(OutOfMemory, cause.Id);
         Assert.Equal(["infra0"], cause.Stops);
         Wording.Mentions(cause.Remedy, remedy);
+    }
+
+    [Theory]
+    [InlineData(FakeWorkloads.StaticPod, true)]
+    [InlineData(FakeWorkloads.Pod, false)]
+    [InlineData(FakeWorkloads.Session, false)]
+    public async Task A_lack_of_memory_in_an_ordinary_Pod_or_session_is_no_cause(string cgroup, bool isCause)
+    {
+        await using TestCluster cluster = await InstalledAsync();
+        string kernelLog = $"oom-kill:constraint=CONSTRAINT_MEMCG,task_memcg={cgroup},task=etcd,pid=812,uid=0\nOut of memory: {Killed}";
+        cluster.Host.Install("journalctl", $"[ \"$1\" != -k ] || echo '{kernelLog}'");
+
+        Assert.Equal(isCause, (await SearchAsync(cluster)).Causes.Any(cause => cause.Id == OutOfMemory));
+    }
+
+    [Theory]
+    [InlineData("0b6c5a1e7d0f4c569a3e2f1d8c7b6a59", 1)]
+    [InlineData(FakeWorkloads.PodUid, 0)]
+    public async Task Only_the_errors_of_a_static_pod_are_those_of_etcd(string uid, int errors)
+    {
+        await using TestCluster cluster = await InstalledAsync();
+        cluster.Host.Journal("", $"\"Error syncing pod, skipping\" err=\"failed\" pod=\"kube-system/etcd-a\" podUID=\"{uid}\"\n");
+
+        HostSymptoms symptoms = await cluster.Host.Session.QueryAsync(
+            HostSymptoms.Query(cluster.Topology, cluster.Member), TestContext.Current.CancellationToken);
+
+        Assert.Equal(errors, symptoms.PodErrors.Count());
     }
 
     [Theory]
