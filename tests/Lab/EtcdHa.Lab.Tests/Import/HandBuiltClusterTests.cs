@@ -233,6 +233,26 @@ public sealed class HandBuiltClusterTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void What_a_user_logs_under_the_name_etcd_is_not_the_log_of_a_service()
+    {
+        var cluster = new HandBuiltCluster(clusters);
+        using IDisposable units = cluster.RunAsService();
+        using OperatorFolder folder = cluster.Import("");
+        cluster.Hosts[2].Root("""
+            echo ETCD_HEARTBEAT_INTERVAL=genuine >> /etc/etcd/env
+            systemctl restart --no-block etcd-member
+            until journalctl -q -u etcd-member | grep -q genuine; do sleep 0.2; done
+            systemctl stop etcd-member
+            runuser -u nobody -- logger -t etcd '{"level":"fatal","msg":"forged"}'
+            """);
+
+        string status = folder.Succeed("T | Get-EtcdCluster | ConvertTo-Json -Depth 9").As<string>().Single();
+
+        Assert.Contains("genuine", status, StringComparison.Ordinal);
+        Assert.DoesNotContain("forged", status, StringComparison.Ordinal);
+    }
+
+    [LabFact]
     public void Stacked_etcd_is_imported_with_its_control_plane_and_its_installation_is_left_to_kubeadm()
     {
         var cluster = new HandBuiltCluster(clusters);

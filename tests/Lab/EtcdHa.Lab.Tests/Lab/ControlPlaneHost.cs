@@ -19,7 +19,7 @@ internal static class ControlPlaneHost
     }
 
     /// <summary>Runs <c>kubeadm init</c> with stacked etcd. The host is also the control plane endpoint.</summary>
-    public static void KubeadmInitStacked(this LabHost host) => host.KubeadmInit($"""
+    public static void KubeadmInitStacked(this LabHost host, string settings = "") => host.KubeadmInit($"""
         apiVersion: kubeadm.k8s.io/v1beta4
         kind: InitConfiguration
         localAPIEndpoint:
@@ -32,6 +32,7 @@ internal static class ControlPlaneHost
         etcd:
           local:
             imageTag: 3.5.30-0
+        {settings}
 
         """);
 
