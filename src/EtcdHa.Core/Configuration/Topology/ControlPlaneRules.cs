@@ -64,6 +64,7 @@ internal static class ControlPlaneRules
         HashSet<string> seen = [];
         foreach (EtcdSshTarget host in topology.ControlPlaneHosts())
         {
+            SshNames.Check(host);
             MemberRules.CheckPort(host.HostName, "SSH", host.Port);
             MemberRules.CheckTimeout(host.ConnectTimeout, host.HostName);
             if (!seen.Add(Endpoint(host, topology)))

@@ -21,6 +21,7 @@ internal static class MemberRules
         if (member.SshTarget is EtcdSshTarget target)
         {
             RejectLocal(member);
+            SshNames.Check(target);
             CheckPort(member.Name, "SSH", target.Port);
             CheckTimeout(target.ConnectTimeout, member.Name);
         }

@@ -34,6 +34,7 @@ internal static partial class SettingsRules
         MemberRules.CheckPort("the topology", "client", topology.ClientPort);
         MemberRules.CheckPort("the topology", "peer", topology.PeerPort);
         MemberRules.CheckPort("the topology", "metrics", topology.MetricsPort);
+        SshNames.Check(topology.Ssh);
         MemberRules.CheckPort("the topology", "SSH", topology.Ssh.Port);
         MemberRules.CheckTimeout(topology.Ssh.ConnectTimeout, "the topology");
         ControlPlaneRules.Check(topology);

@@ -1,5 +1,6 @@
 using System.Security;
 using EtcdHa.Completion;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -205,6 +206,8 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
             {
                 var named = new EtcdSshTarget(hostName);
                 string? userName = SshParameters.UserName(UserName ?? named.UserName, Credential);
+                SshNames.CheckHost(named.HostName);
+                SshNames.CheckUser(userName);
                 WriteObject(new EtcdSshTarget(named.HostName, Port ?? named.Port, userName)
                 {
                     IdentityFile = SshParameters.Files(this, IdentityFile),

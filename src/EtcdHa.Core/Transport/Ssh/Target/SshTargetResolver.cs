@@ -27,7 +27,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
     /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>.
     /// <c>SshFingerprintInvalid</c>: the host key policy is Pinned, and the host key fingerprint is missing or does not have the form
     /// <c>SHA256:…</c>. <c>SshJumpHostLoop</c>, <c>SshJumpHostNested</c> or <c>SshJumpHostsTooMany</c>: the chain of jump hosts is
-    /// invalid.</exception>
+    /// invalid. <c>SshHostNameInvalid</c>, <c>SshUserNameInvalid</c>.</exception>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigMissing</c> (only for a file that the user specified),
     /// <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>, <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c>,
     /// <c>SshConfigUnsupported</c>.</exception>
@@ -49,6 +49,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
+        SshNames.CheckHost(own.HostName);
+
         // The user name of the cmdlet's credential overrides the settings, unless the host's SSH target has its own password.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
@@ -60,6 +62,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             ?? (own.HostKeyFingerprint is not null ? EtcdHostKeyPolicy.Pinned
                 : shared.HostKeyPolicy ?? config.HostKeyPolicy ?? EtcdHostKeyPolicy.Strict);
         string userName = chosenUser ?? config.UserName ?? environment.UserName;
+        SshNames.CheckHost(config.HostName);
+        SshNames.CheckUser(userName);
         int port = own.Port ?? shared.Port ?? config.Port ?? EtcdSshTarget.DefaultPort;
         config.Complete(userName, port);
         SecureString? password = own.Password ?? given.Password;
