@@ -15262,6 +15262,7 @@
     <maml:description>
       <maml:para>The copy consists of the members in -Address. It has its own name, UID, CA, topology file and staging folder. It has no control plane and no backup schedule.</maml:para>
       <maml:para>The cmdlet never connects to the original cluster, and changes none of its files. It refuses a host that the original's topology lists, or that has the data or the certificates of another cluster.</maml:para>
+      <maml:para>Without -Topology, the copy gets the settings in the backup, and the plan shows them. Of the SSH settings, it gets only the user and the port. Your OpenSSH configuration supplies the rest, such as a key or a jump host.</maml:para>
       <maml:para>The checks and the phases are those of Restore-EtcdCluster. To resume after an interruption, run the same command again. To remove the copy, run Uninstall-EtcdCluster with its topology.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_RestoreDrill.</maml:para>
@@ -23232,6 +23233,7 @@
       <maml:para>Without -Rollback, the cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
       <maml:para>Before its first change, the cmdlet contacts every other peer that the snapshot, the topology or a host's data names. If one still serves this cluster, the cmdlet refuses. If one does not answer, name its address with -LostMember, unless the cluster has removed it. If the cmdlet refuses for lack of such a confirmation, the error lists all that are missing.</maml:para>
       <maml:para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath. Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</maml:para>
+      <maml:para>Whoever can write the backup storage can change the topology in a backup. The cmdlet therefore connects to its hosts only after you have confirmed or named them. Until then, -WhatIf lists them and contacts none. The plan shows every setting and every further CA from the backup. Of the SSH settings, the cmdlet takes only the host, the user and the port. Your OpenSSH configuration supplies the rest, such as a key or a jump host.</maml:para>
       <maml:para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed with gzip, zstd or zip.</maml:para>
       <maml:para>The plan of a rollback counts the keys that it deletes, brings back and changes, by Kubernetes resource type. The cmdlet compares the revisions of the keys, and reads no values from the cluster. If the count fails or takes more than 30 seconds, the plan says so, and the rollback can still run. With -FromMember, that member must be running, and it is compared with one other member.</maml:para>
       <maml:para>All members get the topology's etcd version, and the plan names each change of version. Stacked members keep their own. Stacked members, and members whose peers have a separate CA, also keep the certificates and the kubelet settings on their hosts.</maml:para>
@@ -23328,6 +23330,18 @@
             <maml:uri />
           </dev:type>
           <dev:defaultValue>the current location</dev:defaultValue>
+        </command:parameter>
+        <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+          <maml:name>ConfirmHost</maml:name>
+          <maml:description>
+            <maml:para>The addresses and SSH host names in the backup's topology that you know as this cluster's hosts, including its control plane. The cmdlet asks about a host that neither this parameter, -Address nor -LostMember names. -Confirm:$false does not answer that question.</maml:para>
+          </maml:description>
+          <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+          <dev:type>
+            <maml:name>String[]</maml:name>
+            <maml:uri />
+          </dev:type>
+          <dev:defaultValue>None</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyPath</maml:name>
@@ -23907,6 +23921,18 @@
         </dev:type>
         <dev:defaultValue>the current location</dev:defaultValue>
       </command:parameter>
+      <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
+        <maml:name>ConfirmHost</maml:name>
+        <maml:description>
+          <maml:para>The addresses and SSH host names in the backup's topology that you know as this cluster's hosts, including its control plane. The cmdlet asks about a host that neither this parameter, -Address nor -LostMember names. -Confirm:$false does not answer that question.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
+        <dev:type>
+          <maml:name>String[]</maml:name>
+          <maml:uri />
+        </dev:type>
+        <dev:defaultValue>None</dev:defaultValue>
+      </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaKeyPath</maml:name>
         <maml:description>
@@ -24171,7 +24197,7 @@
         <maml:title>---------- Example 5: Rebuild a cluster from a backup folder alone ----------</maml:title>
         <dev:code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Address infra0=10.0.1.6, infra1=10.0.1.7, infra2=10.0.1.8</dev:code>
         <dev:remarks>
-          <maml:para>Creates etcd.yaml and a staging folder with a new CA, and points the API servers at the new hosts.</maml:para>
+          <maml:para>Asks about the other hosts that the backup names. Then creates etcd.yaml and a staging folder with a new CA, and points the API servers at the new hosts.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>

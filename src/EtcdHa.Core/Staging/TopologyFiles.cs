@@ -46,19 +46,9 @@ internal static class TopologyFiles
     }
 
     /// <summary>Returns the topology with a function applied to each path of an SSH file on the workstation.</summary>
-    /// <param name="map">Returns the new path, or null to remove the path. A setting whose last path is removed becomes unset.</param>
-    public static EtcdTopology MapPaths(EtcdTopology topology, Func<string, string?> map)
+    private static EtcdTopology MapPaths(EtcdTopology topology, Func<string, string> map)
     {
-        IReadOnlyList<string>? Map(IReadOnlyList<string>? files)
-        {
-            if (files is null or [])
-            {
-                return files;
-            }
-
-            string[] mapped = [.. files.Select(map).OfType<string>()];
-            return mapped.Length > 0 ? mapped : null;
-        }
+        IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
 
         // "none", "SSH_AUTH_SOCK" and "$NAME" are not paths.
         string? MapAgent(string? agent)

@@ -42,9 +42,6 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The container images that the members were running when the backup was taken.</summary>
     public IReadOnlyList<EtcdBackupImage> Images { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdBackupImage>();
 
-    /// <summary>The topology that was saved with the backup; null if its file is missing or unreadable. Binds to -Topology.</summary>
-    public EtcdTopology? Topology { get; init; }
-
     /// <summary>The files missing from the backup, such as the manifest of a member whose host was down.</summary>
     public IReadOnlyList<string> MissingFiles { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
@@ -76,6 +73,9 @@ public sealed record EtcdBackup : ICompactJson
 
     /// <summary>Whether -CopyScript copied the backup to another location; null without that parameter.</summary>
     public bool? IsCopied { get; init; }
+
+    // The saved topology is no property, because PowerShell would bind it to -Topology, and the cmdlet would log in to its hosts.
+    internal IReadOnlyList<string>? MemberAddresses { get; init => field = IndexedList.Of(value); }
 
     /// <summary>Returns the path of the snapshot.</summary>
     public override string ToString() => Path;

@@ -57,11 +57,10 @@ public sealed class PortableFilesTests : IDisposable
             Time = DateTimeOffset.UnixEpoch,
             Source = name,
             Snapshot = new EtcdSnapshot { Path = _folder["backup.db"], Length = 0, Sha256 = "" },
-            Topology = Samples.Guide(),
         };
 
         string key = new StagingFolder(_folder.Path).KeyPath(new EtcdMember(name, "10.0.0.6"), "etcd/peer");
-        BackupFiles.WriteMetadata(_folder.Path, backup, null, new Dictionary<string, string> { [name] = "manifest" });
+        BackupFiles.WriteMetadata(_folder.Path, backup, Samples.Guide(), null, new Dictionary<string, string> { [name] = "manifest" });
 
         Assert.Equal(_folder[$"{expected}/pki/etcd/peer.key"], key);
         Assert.Equal([_folder[$"manifests/{expected}.yaml"]], Directory.GetFiles(_folder["manifests"]));

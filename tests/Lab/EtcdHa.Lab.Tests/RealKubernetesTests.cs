@@ -200,6 +200,7 @@ public sealed class RealKubernetesTests
         controlPlane.Kubectl("create configmap newer");
 
         string apiServer = controlPlane.ApiServerProcess();
+        using var home = new OpenSshHome();
         folder.Succeed(
             $"New-EtcdDrillCluster -ClusterName 'infra0,infra1,infra2' -BackupPath ./backups -Name drill -Address infra0={spare.Address}",
             timeout);

@@ -34,7 +34,7 @@ internal static class BackupFindings
     /// <summary>Returns what distinguishes a backup from those of another timeline: its hosts, its time and its size.</summary>
     public static string Describe(EtcdBackup backup)
     {
-        IEnumerable<string> hosts = backup.Topology?.Members.Select(member => member.Address) ?? [backup.Source];
+        IEnumerable<string> hosts = backup.MemberAddresses ?? [backup.Source];
         return $"hosts {string.Join(", ", hosts)}, {Describe(backup.Snapshot, backup)}";
     }
 

@@ -64,6 +64,9 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     /// <summary>The topology to write to its file before the restore, because the file does not exist yet; otherwise null.</summary>
     public EtcdTopology? NewFile { get; init; }
 
+    /// <summary>Whether <see cref="NewFile"/> has the settings of a <see cref="BackupTopology"/>.</summary>
+    public bool IsNewFileFromBackup { get; init; }
+
     /// <summary>The absolute path of the CA's private key, for a staging folder that lacks it; otherwise null.</summary>
     public string? CaKeyPath { get; init; }
 

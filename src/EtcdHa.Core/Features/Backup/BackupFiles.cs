@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
@@ -12,7 +13,7 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>
 /// The files of one backup: the snapshot <c>NAME.db</c> and, next to it, the folder <c>NAME.cluster</c> with <c>backup.json</c>,
 /// <c>topology.yaml</c>, <c>ca.crt</c> and <c>manifests/MEMBER.yaml</c>. A backup includes no private key file, but the snapshot contains
-/// the cluster's secrets, and the manifests may contain secrets too.
+/// the cluster's secrets, and the manifests may contain secrets too. An attacker may have written all of these files.
 /// </summary>
 /// <param name="snapshotPath">The absolute path of the snapshot, with or without the extensions for compression and encryption.</param>
 internal sealed partial class BackupFiles(string snapshotPath)
@@ -21,6 +22,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
     private const string FolderExtension = ".cluster";
     private const string PartExtension = ".cluster.part";
     private const string KeepMarker = ".keep";
+    private const int MaxTextLength = 1 << 20;
 
     // No cluster reaches this revision in centuries. A restore starts above every backup's revision, so a larger one could overflow.
     private const long MaxRevision = 1L << 56;
@@ -81,12 +83,13 @@ internal sealed partial class BackupFiles(string snapshotPath)
         // The path of one backup is as good as a folder with only that backup.
         if (File.Exists(folder))
         {
-            return [.. FindIn(Path.GetDirectoryName(folder)!).Where(backup => backup.Path == folder)];
+            return new BackupFiles(folder).Read() is { } named && named.Path == folder ? [named] : [];
         }
 
         IEnumerable<EtcdBackup?> backups =
             Folders(folder, "*" + FolderExtension).Select(f => new BackupFiles(Path.ChangeExtension(f, SnapshotExtension)).Read());
-        return [.. BackupRetention.ByCluster(backups.OfType<EtcdBackup>()).SelectMany(cluster => cluster)];
+        IEnumerable<EtcdBackup> inside = backups.OfType<EtcdBackup>().Where(backup => new FileInfo(backup.Path).LinkTarget is null);
+        return [.. BackupRetention.ByCluster(inside).SelectMany(cluster => cluster)];
     }
 
     /// <summary>Returns the temporary folders that interrupted backups left behind more than a day ago.</summary>
@@ -115,13 +118,15 @@ internal sealed partial class BackupFiles(string snapshotPath)
     /// <param name="ca">Null if the CA certificate could not be read from any host.</param>
     /// <param name="manifests">The manifest texts, by member name.</param>
     /// <exception cref="EtcdStagingException">A file cannot be written.</exception>
-    public static void WriteMetadata(string folder, EtcdBackup backup, string? ca, IReadOnlyDictionary<string, string> manifests)
+    public static void WriteMetadata(
+        string folder, EtcdBackup backup, EtcdTopology? topology, string? ca, IReadOnlyDictionary<string, string> manifests)
     {
         var files = new StagingFiles(folder);
         WriteRecord(folder, backup);
-        if (backup.Topology is { } topology)
+        if (topology is not null)
         {
-            files.WriteText(TopologyIn(folder), TopologyFile.Write(topology));
+            EtcdTopology saved = topology with { ClusterId = topology.ClusterId ?? backup.ClusterId, ClusterUid = backup.ClusterUid };
+            files.WriteText(TopologyIn(folder), TopologyFile.Write(saved));
         }
 
         if (ca is not null)
@@ -143,12 +148,12 @@ internal sealed partial class BackupFiles(string snapshotPath)
     public EtcdBackup? Read()
     {
         string? path = Variants.FirstOrDefault(File.Exists);
-        if (path is null || ReadRecord() is not { Snapshot: not null } backup || DataPosition.Of(backup.Snapshot).Revision > MaxRevision)
+        if (path is null || ReadRecord() is not { } backup || DataPosition.Of(backup.Snapshot).Revision > MaxRevision)
         {
             return null;
         }
 
-        EtcdTopology? topology = ReadTopology();
+        EtcdTopology? topology = ReadTopology()?.Unconfirmed;
         IEnumerable<EtcdMember> staticPods = topology is null || topology.ManagedBy == EtcdManager.Systemd ? [] : topology.Members;
         string[] expected = [TopologyIn(Folder), CaIn(Folder), .. staticPods.Select(m => ManifestIn(Folder, m.Name))];
         long length = new FileInfo(path).Length;
@@ -177,7 +182,7 @@ internal sealed partial class BackupFiles(string snapshotPath)
                 Compression = compression,
                 ClusterUid = ClusterUid.Parse(backup.Snapshot.ClusterUid),
             },
-            Topology = topology,
+            MemberAddresses = topology?.Members.Select(member => member.Address).ToArray(),
             MissingFiles = [.. expected.Where(f => !File.Exists(f))],
         };
     }
@@ -221,11 +226,11 @@ internal sealed partial class BackupFiles(string snapshotPath)
     public static void Delete(string leftover) => Guard(leftover, DeleteFolder);
 
     private static void WriteRecord(string folder, EtcdBackup backup)
-        => new StagingFiles(folder).WriteText(RecordIn(folder), JsonSerializer.Serialize(backup with { Topology = null }, Json) + "\n");
+        => new StagingFiles(folder).WriteText(RecordIn(folder), JsonSerializer.Serialize(backup, Json) + "\n");
 
     private static string Sha256Of(string path)
     {
-        using FileStream file = File.OpenRead(path);
+        using FileStream file = SnapshotFile.OpenRead(path);
         return Convert.ToHexString(SHA256.HashData(file)).ToLowerInvariant();
     }
 
@@ -261,26 +266,60 @@ internal sealed partial class BackupFiles(string snapshotPath)
     [GeneratedRegex(@"\.db(\.gz|\.zst|\.zip)?(\.cms)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex SnapshotEnding();
 
+    // The serializer accepts null for every property and every item.
+    private static bool HasAllValues([NotNullWhen(true)] EtcdBackup? backup)
+    {
+        if (backup is not { Cluster: not null, Source: not null, Snapshot: { Sha256: not null } snapshot })
+        {
+            return false;
+        }
+
+        IEnumerable<object?>?[] lists = [backup.Images, snapshot.Findings, snapshot.Members, snapshot.RemovedMembers, snapshot.Alarms];
+        return lists.All(HasAllItems) && snapshot.Members.All(
+            member => member is { Id: not null, Name: not null } && HasAllItems(member.PeerUrls) && HasAllItems(member.ClientUrls));
+
+        static bool HasAllItems(IEnumerable<object?>? list) => list is not null && list.All(item => item is not null);
+    }
+
     private EtcdBackup? ReadRecord()
     {
         try
         {
-            return JsonSerializer.Deserialize<EtcdBackup>(File.ReadAllText(RecordIn(Folder)), Json);
+            EtcdBackup? backup = ReadText(RecordIn(Folder)) is { } json ? JsonSerializer.Deserialize<EtcdBackup>(json, Json) : null;
+            return HasAllValues(backup) ? backup : null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        catch (JsonException)
         {
             return null;
         }
     }
 
     /// <summary>Returns null if the saved topology is missing or invalid.</summary>
-    public EtcdTopology? ReadTopology()
+    public BackupTopology? ReadTopology()
     {
         try
         {
-            return TopologyRules.Validate(TopologyFile.Read(File.ReadAllText(TopologyIn(Folder)), TopologyIn(Folder))).Topology;
+            return ReadText(TopologyIn(Folder)) is { } yaml ? BackupTopology.Read(yaml, TopologyIn(Folder)) : null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdTopologyException)
+        catch (EtcdHaException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns null if the saved CA file is missing or unusable.</summary>
+    public string? ReadCa() => ReadText(CaCertificatePath);
+
+    // A link could lead to any file of the workstation. A pipe or a device, which would never end, has the length 0.
+    private string? ReadText(string path)
+    {
+        try
+        {
+            FileInfo file = new(path);
+            bool isLinked = file.LinkTarget is not null || new DirectoryInfo(Folder).LinkTarget is not null;
+            return isLinked || !file.Exists || file.Length is 0 or > MaxTextLength ? null : File.ReadAllText(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return null;
         }

@@ -16,6 +16,7 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>What a backup reads from the members' hosts.</summary>
 internal sealed class BackupHostFiles
 {
+    public EtcdTopology? Topology { get; init; }
     public string? Ca { get; set; }
     public ConcurrentBag<(EtcdMember, HostAnswer)> Answers { get; } = [];
     public ConcurrentDictionary<string, string> Manifests { get; } = new(StringComparer.Ordinal);
@@ -69,13 +70,12 @@ internal sealed class BackupInspector(ClusterContext context)
         Time = time,
         Source = source.Name,
         Snapshot = snapshot with { Path = BackupWriter.SnapshotName },
-        Topology = context.Topology with { ClusterId = context.Topology.ClusterId ?? clusterId, ClusterUid = uid },
     };
 
     /// <summary>An unreachable host is only a warning, so that the backup is still taken.</summary>
     public async Task<BackupHostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
-        var found = new BackupHostFiles();
+        var found = new BackupHostFiles { Topology = context.Topology };
         ConcurrentBag<string> cas = [];
         RunEvents warningEvents = context.Events with
         {

@@ -102,7 +102,7 @@ internal static class BackupWriter
         string target = files.PathOf(backup.Snapshot.Compression);
         try
         {
-            BackupFiles.WriteMetadata(part, backup, found.Ca, found.Manifests);
+            BackupFiles.WriteMetadata(part, backup, found.Topology, found.Ca, found.Manifests);
             RequireNotExists(files);
             FileRetry.MoveFolder(part, files.Folder);
             snapshot = Path.Combine(files.Folder, name);

@@ -66,7 +66,7 @@ internal static class EncryptedSnapshot
             target,
             async file =>
             {
-                await using FileStream encrypted = File.OpenRead(path);
+                await using FileStream encrypted = SnapshotFile.OpenRead(path);
                 Stream plain = Open(encrypted, path, key);
                 try
                 {

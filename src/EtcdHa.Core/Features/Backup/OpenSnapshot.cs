@@ -27,7 +27,7 @@ internal sealed class OpenSnapshot : IDisposable
         FileStream? file = null;
         try
         {
-            file = File.OpenRead(path);
+            file = SnapshotFile.OpenRead(path);
             byte[] head = SnapshotArchive.Head(file);
             if (SnapshotArchive.UnsupportedFormatOf(head) is var (format, command))
             {

@@ -2,9 +2,13 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Writes a snapshot file atomically. Only the owner can read the file.</summary>
+/// <summary>Opens and writes snapshot files. A file is written atomically, and only the owner can read it.</summary>
 internal static class SnapshotFile
 {
+    /// <summary>Opens a file that may come from the backup storage. A pipe or a device, which would never end, is read as empty.</summary>
+    public static FileStream OpenRead(string path)
+        => new FileInfo(path) is { Exists: true, Length: 0 } ? OpenSnapshot.CreateTemporary(Path.GetTempPath()) : File.OpenRead(path);
+
     /// <summary>Writes a snapshot to a temporary file, checks that file, and then renames it to its final path.</summary>
     /// <param name="path">The output file. The file must not exist, and its folder must exist.</param>
     /// <param name="check">Receives the path of the temporary file, and throws if the file must be discarded.</param>

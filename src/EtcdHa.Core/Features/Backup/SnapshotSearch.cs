@@ -8,6 +8,10 @@ internal static class SnapshotSearch
 {
     private static readonly string[] Extensions = [".db", ".snap", ".snapshot", ".gz", ".zst", ".zip"];
 
+    // A link in the backup storage could lead to any file of the workstation.
+    private static readonly EnumerationOptions WithoutLinks =
+        new() { AttributesToSkip = FileAttributes.Hidden | FileAttributes.System | FileAttributes.ReparsePoint };
+
     public static bool HasSnapshotName(string path) => Extensions.Contains(Path.GetExtension(path));
 
     /// <summary>Reads only a few pages. Returns null for a file that is compressed, damaged or no snapshot.</summary>
@@ -15,7 +19,7 @@ internal static class SnapshotSearch
     {
         try
         {
-            using FileStream file = File.OpenRead(path);
+            using FileStream file = SnapshotFile.OpenRead(path);
             return SnapshotContent.ReadPosition(file, CancellationToken.None).Revision;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SnapshotDamageException)
@@ -51,7 +55,7 @@ internal static class SnapshotSearch
 
     /// <summary>Returns the files in some folders that are not the snapshots of the given backups.</summary>
     public static IEnumerable<string> OthersIn(IEnumerable<string> paths, IEnumerable<EtcdBackup> backups)
-        => paths.SelectMany(path => Directory.Exists(path) ? Directory.EnumerateFiles(path, "*", new EnumerationOptions()) : [path])
+        => paths.SelectMany(path => Directory.Exists(path) ? Directory.EnumerateFiles(path, "*", WithoutLinks) : [path])
             .Except(backups.Select(backup => backup.Path)).Order(StringComparer.Ordinal);
 
     /// <summary>Verifies files, and returns the undamaged snapshots. A file that is not a snapshot is ignored.</summary>

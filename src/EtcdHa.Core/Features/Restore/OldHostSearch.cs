@@ -31,8 +31,8 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     {
         get
         {
-            string? saved = request is { SnapshotPath: { } path, SourceCluster: null } ? new BackupFiles(path).CaCertificatePath : null;
-            return File.Exists(saved) ? new(WorkstationFile.Read(saved), default) : null;
+            string? saved = request is { SnapshotPath: { } path, SourceCluster: null } ? new BackupFiles(path).ReadCa() : null;
+            return saved is null ? null : new(saved, default);
         }
     }
 

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Staging;
@@ -7,13 +8,16 @@ namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The CA of a restored cluster: the one in the staging folder, the old one with a key from the operator, or a new one.</summary>
 /// <param name="Certificate">The CA certificate in PEM format; null if a new CA will be created.</param>
-/// <param name="Files">The certificate and the key to import into the staging folder; null if nothing is imported.</param>
-internal sealed record RestoreCa(string? Certificate, (string Certificate, string Key)? Files)
+/// <param name="KeyPath">The key to import into the staging folder with the certificate; null if nothing is imported.</param>
+internal sealed record RestoreCa(string? Certificate, string? KeyPath)
 {
+    /// <summary>The CAs in a backup's CA file besides the one that the operator has the key of.</summary>
+    public IReadOnlyList<string> FurtherCas { get; private init; } = [];
+
     public bool IsNew => Certificate is null;
 
     /// <summary>Whether the staging folder already has everything that it will have of the CA.</summary>
-    public bool IsStaged => !IsNew && Files is null;
+    public bool IsStaged => !IsNew && KeyPath is null;
 
     /// <summary>Chooses the CA and validates its files. Changes nothing.</summary>
     /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>, or the CA or its key is invalid.</exception>
@@ -26,9 +30,9 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
         // An import that was interrupted between the key and the certificate is repeated.
         if (request.CaKeyPath is { } key && !(File.Exists(folder.CaCertificatePath) && folder.Ca.Read(now).KeyPath is not null))
         {
-            string certificate = File.Exists(folder.CaCertificatePath) || request.SnapshotPath is null
-                ? folder.CaCertificatePath : new BackupFiles(request.SnapshotPath).CaCertificatePath;
-            return new(StagedCa.RequireImportable(certificate, key, now), (certificate, key));
+            return File.Exists(folder.CaCertificatePath) || request.SnapshotPath is null
+                ? new(StagedCa.RequireImportable(folder.CaCertificatePath, key, now), key)
+                : FromBackup(new(request.SnapshotPath), key, now);
         }
 
         // A survivor, a running cluster and a restore in place keep the certificates, so a new CA is never the right choice for them.
@@ -43,6 +47,7 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
         [
             .. newFile is null ? [] : (string[])[$"create {newFile.Path}"],
             .. IsStaged ? [] : (string[])[$"{(IsNew ? "create a new CA" : "import the old CA and its key")} in {context.StagingPath}"],
+            .. FurtherCas.Select(ca => $"trust the CA {ca}"),
         ]),
         Apply = async token =>
         {
@@ -52,9 +57,9 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
                 TopologyFiles.Export(newFile, newFile.Path!, withSchema: false, replace: false);
             }
 
-            if (Files is var (certificate, key))
+            if (KeyPath is not null)
             {
-                context.Staging.Ca.Import(certificate, key, context.Clock.GetUtcNow(), force: false, isInUse: true);
+                Import(context);
             }
             else if (IsNew)
             {
@@ -62,4 +67,35 @@ internal sealed record RestoreCa(string? Certificate, (string Certificate, strin
             }
         },
     };
+
+    private static RestoreCa FromBackup(BackupFiles backup, string keyPath, DateTimeOffset now)
+    {
+        if (backup.ReadCa() is null)
+        {
+            throw new EtcdCertificateException(
+                EtcdError.CertificateFileUnreadable, backup.CaCertificatePath, "it is missing, empty, too large or a link.");
+        }
+
+        string certificates = StagedCa.RequireImportable(backup.CaCertificatePath, keyPath, now);
+        return new(certificates, keyPath)
+        {
+            FurtherCas = [.. CertificateDocument.ReadAll(certificates).Skip(1).Select(BackupReview.Describe)],
+        };
+    }
+
+    // Imports the certificates that the plan has shown. The file in the backup may have changed since.
+    private void Import(ClusterContext context)
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("etcdha.");
+        try
+        {
+            string path = Path.Combine(folder.FullName, "ca.crt");
+            File.WriteAllText(path, Certificate);
+            context.Staging.Ca.Import(path, KeyPath, context.Clock.GetUtcNow(), force: false, isInUse: true);
+        }
+        finally
+        {
+            FileRetry.DeleteFolder(folder.FullName, recursive: true);
+        }
+    }
 }

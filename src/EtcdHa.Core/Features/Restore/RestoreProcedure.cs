@@ -187,7 +187,11 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         {
             Preflight = Restore.Preflight(state),
             OnAbort = ApiServers.Controllers.StartAsync,
-            Notes = [.. VersionNotes(state), .. EarlierUndoNotes(state), .. pending.Length == 0 ? [] : Notes(state), .. Hold.Notes],
+            Notes =
+            [
+                .. BackupReview.Notes(request, state.Ca), .. VersionNotes(state), .. EarlierUndoNotes(state),
+                .. pending.Length == 0 ? [] : Notes(state), .. Hold.Notes,
+            ],
             DataLoss = pending.Length == 0 ? null : DataLoss(state),
             Downtime = state.IsLive ? "the cluster is unavailable from the stop of the members until they have started again." : null,
             Lock = state.Dropped.Count == 0 ? null
@@ -323,12 +327,6 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         {
             notes.Add($"Certificates: {Context.StagingPath} has no CA, so a new CA is created. Clients that are not in the topology's "
                 + "controlPlane need new certificates. To keep the old CA, specify -CaKeyPath or -StagingPath.");
-        }
-
-        if (request.NewFile is not null)
-        {
-            // Anybody who can write to a backup folder can change its topology and its CA file.
-            notes.AddRange(TopologyGrants.Of(state.Desired, state.Ca.Certificate).Select(grant => $"From the backup: {grant}"));
         }
 
         return notes;

@@ -12,35 +12,9 @@ internal static class RestoreTopology
     /// <summary>The name of the topology file that a restore creates.</summary>
     public const string FileName = "etcd.yaml";
 
-    /// <summary>Reads the topology that was saved with a snapshot. SSH files that this workstation lacks are left out.</summary>
-    /// <exception cref="EtcdTopologyException"><c>RestoreTopologyRequired</c>: no topology was saved.</exception>
-    public static EtcdTopology SavedWith(string snapshotPath, Action<Message> warn)
-    {
-        EtcdTopology saved = new BackupFiles(snapshotPath).ReadTopology()
-            ?? throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, snapshotPath, "no topology was saved with it");
-        SortedSet<string> missing = new(StringComparer.Ordinal);
-        EtcdTopology usable = TopologyFiles.MapPaths(saved, Existing);
-        if (missing.Count > 0)
-        {
-            string files = TerminalText.Line(string.Join(", ", missing));
-            warn($"The topology in the backup refers to SSH files that this workstation does not have: {files}. "
-                + "Your OpenSSH configuration and default files are used instead.");
-        }
-
-        // A host writes the topology of an off-site copy, and must not choose who gets the CA key.
-        return usable with { CaKeyHost = EtcdTopology.NoCaKeyHost };
-
-        string? Existing(string file)
-        {
-            if (file == "none" || file.StartsWith('~') || File.Exists(file))
-            {
-                return file;
-            }
-
-            missing.Add(file);
-            return null;
-        }
-    }
+    /// <exception cref="EtcdTopologyException"><c>RestoreTopologyRequired</c>.</exception>
+    public static BackupTopology SavedWith(string snapshotPath) => new BackupFiles(snapshotPath).ReadTopology()
+        ?? throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, snapshotPath, "no valid topology was saved with it");
 
     /// <summary>Returns the topology with new addresses for some members. SSH connects to the new addresses.</summary>
     /// <remarks>If all members leave the hosts on which another tool manages them, EtcdHa manages the new hosts.</remarks>
@@ -131,7 +105,7 @@ internal static class RestoreTopology
         return ClusterIdentity.Of(original).Owns(ClusterIdentity.Of(copy)) == Ownership.Ours ? $"{copy.Path} describes the original" : null;
     }
 
-    private static IEnumerable<string> HostsOf(EtcdTopology topology) =>
+    public static IEnumerable<string> HostsOf(EtcdTopology topology) =>
     [
         .. topology.Members.SelectMany(m => (string?[])[m.Address, m.SshTarget?.HostName]).OfType<string>(),
         .. topology.ControlPlaneHosts().Select(host => host.HostName),

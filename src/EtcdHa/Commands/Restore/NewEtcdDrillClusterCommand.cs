@@ -1,4 +1,3 @@
-using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Restore;
@@ -11,6 +10,8 @@ namespace EtcdHa.Commands;
 /// plane and no backup schedule.</para>
 /// <para>The cmdlet never connects to the original cluster, and changes none of its files. It refuses a host that the original's topology
 /// lists, or that has the data or the certificates of another cluster.</para>
+/// <para>Without -Topology, the copy gets the settings in the backup, and the plan shows them. Of the SSH settings, it gets only the user
+/// and the port. Your OpenSSH configuration supplies the rest, such as a key or a jump host.</para>
 /// <para>The checks and the phases are those of Restore-EtcdCluster. To resume after an interruption, run the same command again. To remove
 /// the copy, run Uninstall-EtcdCluster with its topology.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the
@@ -46,11 +47,13 @@ public sealed class NewEtcdDrillClusterCommand : RestoreCommand
 
     private protected override string Activity => "Creating a cluster for a drill";
 
+    private protected override IEnumerable<string> ConfirmedHosts => Address.Select(pair => new EtcdNameValue(pair).Value);
+
     private protected override RestoreRequest Complete(RestoreRequest request)
     {
         EtcdNameValue[] addresses = [.. Address.Select(pair => new EtcdNameValue(pair))];
-        (string file, string staging, EtcdTopology? existing) = FilesIn(Destination ?? Name);
-        EtcdTopology original = GivenTopology ?? RestoreTopology.SavedWith(request.SnapshotPath!, this.Warn);
+        (string file, string staging, EtcdTopology? existing) = FilesIn(Destination, Name);
+        EtcdTopology original = GivenTopology ?? TopologyIn(request.SnapshotPath!);
         EtcdTopology copy = existing ?? RestoreTopology.CopyOf(original, Name, addresses) with { Path = file };
         RestoreTopology.RequireSeparate(original, copy, Name, staging);
         Topology = RestoreTopology.WithAddresses(copy, addresses);

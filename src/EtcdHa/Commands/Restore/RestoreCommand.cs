@@ -17,6 +17,9 @@ public abstract class RestoreCommand : ProcedureCommand
 
     private RestoreRequest? _request;
     private bool _isBackupPiped;
+    private BackupTopology? _saved;
+    private bool _isRunInBackupFolder;
+    private bool _mayConnect;
 
     /// <summary>
     /// A snapshot file, a folder, or a backup from Get-EtcdBackup. A folder stands for the verified backup with the highest revision in the
@@ -83,6 +86,9 @@ public abstract class RestoreCommand : ProcedureCommand
     // A restore on new hosts checks that the old ones no longer have a member.
     private protected override IEnumerable<string?> NamedHosts => _request?.Original is { } original ? ListedHosts.NamesIn(original) : [];
 
+    /// <summary>The host names and addresses on the command line.</summary>
+    private protected abstract IEnumerable<string> ConfirmedHosts { get; }
+
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => RequestFor(members);
 
     private protected override void Begin() => _isBackupPiped = !MyInvocation.BoundParameters.ContainsKey(nameof(BackupPath));
@@ -97,13 +103,15 @@ public abstract class RestoreCommand : ProcedureCommand
         // An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and PowerShell splits that into an array.
         string name = string.Join(',', ClusterName);
         string? path = BackupPath.Length == 0 ? null : FilePaths.Existing(this, BackupPath, literal: true)[0];
+        string? backupFolder = Directory.Exists(path) ? path : Path.GetDirectoryName(path);
+        _isRunInBackupFolder = backupFolder is not null && Path.GetRelativePath(backupFolder, FilePaths.New(this, ".")) == ".";
         string? file = Directory.Exists(path) ? Choice(name).BestIn(path) : path;
         if (_request is not null && _request.SnapshotPath != file)
         {
             throw new EtcdTopologyException(EtcdError.RestoreSourceAmbiguous, _request.SnapshotPath, file);
         }
 
-        _request = Complete(new([])
+        RestoreRequest request = Complete(new([])
         {
             ClusterName = name,
             SnapshotPath = file,
@@ -113,25 +121,51 @@ public abstract class RestoreCommand : ProcedureCommand
             SourceCluster = SourceCluster,
             MayKeepRevision = AllowOldRevision,
         });
+        _request = request with { IsNewFileFromBackup = _saved is not null && request.NewFile is not null };
     }
 
     private protected sealed override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new RestoreProcedure(context, RequestFor(members));
 
-    private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    private protected sealed override async Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         cluster.IsDrill = RequestFor(cluster.Members).IsCopy;
-        return ListingConfirmationsAsync(base.GuardAsync(cluster, cancellationToken), cluster, cancellationToken);
+        _mayConnect = await ConfirmHostsAsync(cluster);
+        if (_mayConnect)
+        {
+            await ListingConfirmationsAsync(base.GuardAsync(cluster, cancellationToken), cluster, cancellationToken);
+        }
     }
 
-    private protected sealed override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
-        => ListingConfirmationsAsync(base.RunAsync(cluster, cancellationToken), cluster, cancellationToken);
+    private protected sealed override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
+    {
+        if (_mayConnect)
+        {
+            await ListingConfirmationsAsync(base.RunAsync(cluster, cancellationToken), cluster, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the topology in the backup. The cmdlet then connects only to hosts that the operator confirms or names.</summary>
+    private protected EtcdTopology TopologyIn(string snapshotPath)
+    {
+        _saved = RestoreTopology.SavedWith(snapshotPath);
+        return _saved.Unconfirmed;
+    }
 
     /// <summary>Returns the topology file and the staging folder in a folder, and the topology if that file exists.</summary>
-    private protected (string File, string Staging, EtcdTopology? Existing) FilesIn(string folder)
+    /// <param name="destination">The folder that the operator has named, if any.</param>
+    /// <exception cref="EtcdTopologyException"><c>RestoreFilesBesideBackup</c>.</exception>
+    private protected (string File, string Staging, EtcdTopology? Existing) FilesIn(string? destination, string defaultFolder)
     {
+        string folder = destination ?? defaultFolder;
         string file = Path.Combine(FilePaths.New(this, folder), RestoreTopology.FileName);
         string staging = FilePaths.New(this, StagingPath ?? Path.Combine(folder, CommandText.StagingName));
+        string[] unnamed = StagingPath is null ? [file, staging] : [file];
+        if (destination is null && _isRunInBackupFolder && Array.Find(unnamed, Path.Exists) is { } found)
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreFilesBesideBackup, found, folder);
+        }
+
         return (file, staging, File.Exists(file) ? TopologyRules.Validate(TopologyFiles.Load(file)).Topology : null);
     }
 
@@ -176,6 +210,33 @@ public abstract class RestoreCommand : ProcedureCommand
     {
         RestoreRequest request = _request ?? throw new InvalidOperationException("The cmdlet has received no input.");
         return request with { Targets = [.. members.Where(member => !request.LostMembers.Contains(member.Name))] };
+    }
+
+    // The plan comes too late for this question, because the inspection for the plan already sends the passwords.
+    private async Task<bool> ConfirmHostsAsync(ClusterWork cluster)
+    {
+        RestoreRequest request = RequestFor(cluster.Members);
+        string[] unnamed = BackupReview.UnnamedHosts(request, cluster.Topology, ConfirmedHosts);
+        if (unnamed.Length == 0)
+        {
+            return true;
+        }
+
+        RestoreCa ca = RestoreCa.Of(cluster.Context, request);
+        string hosts = BackupReview.Hosts(request.NewFile!);
+        string confirmation = string.Join(", ", unnamed.Select(CommandText.Argument));
+        string list = $"The restore logs in to these hosts, which the backup names, and sends them your passwords:\n{hosts}";
+        if (IsDryRun)
+        {
+            string preview = $"{list}\n{string.Join('\n', BackupReview.Notes(request, ca))}\nNo host was contacted. If all hosts are yours, "
+                + $"name them with -ConfirmHost to see the rest of the plan: {confirmation}";
+            await cluster.Pipeline.ShouldProcessAsync(preview, preview, Activity);
+            return false;
+        }
+
+        bool? answer = await cluster.Pipeline.AskAsync(
+            "Confirm the hosts", $"{list}\nWhoever can write the backup storage can change this list. Are all of them this cluster's hosts?");
+        return answer ?? throw new EtcdTopologyException(EtcdError.RestoreHostsUnconfirmed, confirmation, (Message)hosts);
     }
 
     private async Task ListingConfirmationsAsync(Task work, ClusterWork cluster, CancellationToken cancellationToken)

@@ -26,6 +26,10 @@ namespace EtcdHa.Commands;
 /// <para>If you omit -Topology, the cmdlet uses the file etcd.yaml in the -Destination folder. If that file does not exist, the cmdlet
 /// creates it from the topology in the backup. If the staging folder has no CA, the cmdlet uses the old CA with the key from -CaKeyPath.
 /// Without that key, the cmdlet creates a new CA, and copies the new client certificate to the control plane hosts.</para>
+/// <para>Whoever can write the backup storage can change the topology in a backup. The cmdlet therefore connects to its hosts only after
+/// you have confirmed or named them. Until then, -WhatIf lists them and contacts none. The plan shows every setting and every further CA
+/// from the backup. Of the SSH settings, the cmdlet takes only the host, the user and the port. Your OpenSSH configuration supplies the
+/// rest, such as a key or a jump host.</para>
 /// <para>Before its first change, the cmdlet checks the snapshot, the etcd version, the quota, the certificates, the restore tool and the
 /// disk space. It also compares the encryption keys that the snapshot needs with those of the API servers. Snapshots may be compressed
 /// with gzip, zstd or zip.</para>
@@ -77,7 +81,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Rebuild a cluster from a backup folder alone</summary>
 /// <code>Restore-EtcdCluster -BackupPath ./backups -ClusterName prod -Address infra0=10.0.1.6, infra1=10.0.1.7, infra2=10.0.1.8</code>
-/// <para>Creates etcd.yaml and a staging folder with a new CA, and points the API servers at the new hosts.</para>
+/// <para>Asks about the other hosts that the backup names. Then creates etcd.yaml and a staging folder with a new CA, and points the API
+/// servers at the new hosts.</para>
 /// </example>
 /// <example>
 /// <summary>Bring back the only survivor</summary>
@@ -131,6 +136,13 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     public string? Destination { get; set; }
 
     /// <summary>
+    /// The addresses and SSH host names in the backup's topology that you know as this cluster's hosts, including its control plane. The
+    /// cmdlet asks about a host that neither this parameter, -Address nor -LostMember names. -Confirm:$false does not answer that question.
+    /// </summary>
+    [Parameter(ParameterSetName = BackupSet), ValidateNotNullOrEmpty]
+    public string[] ConfirmHost { get; set; } = [];
+
+    /// <summary>
     /// The path of the old CA's private key, in PEM format, if the staging folder lacks it. The CA certificate is read from the backup.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
@@ -167,6 +179,9 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
 
     private protected override string Activity => "Restoring the cluster";
 
+    private protected override IEnumerable<string> ConfirmedHosts
+        => [.. ConfirmHost, .. LostMember, .. Address.Select(pair => new EtcdNameValue(pair).Value)];
+
     // The controller managers must finish their stop before they can be started again.
     private protected override TimeSpan? UndoTimeout => HasBegunChanges ? TimeSpan.FromMinutes(1) : null;
 
@@ -180,7 +195,7 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     }
 
     private protected override BackupChoice Choice(string clusterName)
-        => ChoiceFor(clusterName, GivenTopology ?? FilesIn(Destination ?? ".").Existing, StagingPath) with { RollsBack = Rollback };
+        => ChoiceFor(clusterName, GivenTopology ?? FilesIn(Destination, ".").Existing, StagingPath) with { RollsBack = Rollback };
 
     private protected override RestoreRequest Complete(RestoreRequest request)
     {
@@ -189,7 +204,7 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
             throw new EtcdTopologyException(EtcdError.RestoreParametersInvalid, "-Destination is only for a restore without a topology");
         }
 
-        EtcdTopology? known = GivenTopology ?? FilesIn(Destination ?? ".").Existing;
+        EtcdTopology? known = GivenTopology ?? FilesIn(Destination, ".").Existing;
         EtcdTopology original = known ?? SavedTopology(request.SnapshotPath!);
         Topology = Address.Length == 0 ? original : RestoreTopology.WithAddresses(original, [.. Address.Select(a => new EtcdNameValue(a))]);
         return request with
@@ -243,13 +258,13 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     private EtcdTopology SavedTopology(string snapshotPath)
     {
         // The topology in a backup may be older than the one that a staging folder was made for.
-        (string file, string staging, _) = FilesIn(Destination ?? ".");
+        (string file, string staging, _) = FilesIn(Destination, ".");
         if (TopologyStore.FindStaged(staging) is not null)
         {
             throw new EtcdTopologyException(
                 EtcdError.RestoreTopologyRequired, snapshotPath, $"the staging folder {staging} belongs to another topology file");
         }
 
-        return RestoreTopology.SavedWith(snapshotPath, this.Warn) with { Path = file };
+        return TopologyIn(snapshotPath) with { Path = file };
     }
 }

@@ -47,7 +47,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal(cluster.Host.Read(MemberSteps.ManifestPath), File.ReadAllText(Path.Combine(folder, "manifests", "infra0.yaml")));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, new DirectoryInfo(folder).UnixFileMode);
         Assert.Equal("registry.k8s.io/etcd:3.6.8-0", backup.Images[1].Image);
-        Assert.Equal(cluster.Topology.Members, backup.Topology!.Members);
+        Assert.Equal(cluster.Topology.Members, new BackupFiles(backup.Path).ReadTopology()!.Unconfirmed.Members);
         Assert.Equal([backup], BackupFiles.FindIn(_files.Path));
         Assert.Empty(_warnings);
 

@@ -22,7 +22,43 @@ public sealed class UntrustedBackupFolderTests : CommandTest
         Assert.DoesNotContain("\e]", printed, StringComparison.Ordinal);
     }
 
-    private void WriteBackup(string name)
+    [Theory]
+    [InlineData("\"cluster\": null")]
+    [InlineData("\"images\": [null]")]
+    [InlineData("\"snapshot\": { \"path\": \"\", \"length\": 4, \"sha256\": \"\", \"findings\": null }")]
+    [InlineData("\"snapshot\": { \"path\": \"\", \"length\": 4, \"sha256\": \"\", \"members\": [{}] }")]
+    public void A_record_with_missing_values_does_not_hide_the_other_backups(string field)
+    {
+        WriteBackup("good");
+        string record = Path.Combine(WriteBackup("bad"), "backup.json");
+        File.WriteAllText(record, $"{File.ReadAllText(record)[..^1]}, {field} }}");
+
+        Assert.Contains("good", One<EtcdBackup>("Get-EtcdBackup .").Path, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_record_of_many_megabytes_is_not_read()
+    {
+        File.AppendAllText(Path.Combine(WriteBackup("large"), "backup.json"), new string(' ', 2 << 20));
+
+        Assert.Empty(All<EtcdBackup>("Get-EtcdBackup ."));
+    }
+
+    [Theory]
+    [InlineData(".db")]
+    [InlineData(".cluster/backup.json")]
+    public void A_link_in_a_backup_folder_is_not_followed(string ending)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Creating a link needs a privilege.");
+        string file = Path.ChangeExtension(WriteBackup("linked"), null) + ending;
+        File.Move(file, Folder["local"]);
+        File.CreateSymbolicLink(file, Folder["local"]);
+
+        Assert.Empty(All<EtcdBackup>("Get-EtcdBackup ."));
+    }
+
+    // Returns the folder NAME.cluster.
+    private string WriteBackup(string name)
     {
         // Windows allows no control character in a file name.
         string path = Path.Combine(Folder.Path, OperatingSystem.IsWindows() ? name + "-title" : name + Escape);
@@ -32,5 +68,6 @@ public sealed class UntrustedBackupFolderTests : CommandTest
             { "path": "", "cluster": {{text}}, "clusterId": {{text}}, "source": {{text}}, "time": "2026-12-23T04:17:31Z",
               "snapshot": { "path": "", "length": 4, "sha256": "" } }
             """);
+        return path + ".cluster";
     }
 }

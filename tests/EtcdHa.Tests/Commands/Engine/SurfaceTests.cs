@@ -176,7 +176,7 @@ public sealed class SurfaceTests : CommandTest
         Assert.Equal(["SnapshotRejected"], Session.Invoke($"$backups[0] | {Restore}").ErrorIds);
         Assert.Equal(["RestoreSourceAmbiguous"], Session.Invoke($"$backups | {Restore}").ErrorIds);
 
-        Session.Runspace.SessionStateProxy.SetVariable("saved", BackupAt("a.db") with { Topology = One<EtcdTopology>(WithoutSsh) });
+        Session.Runspace.SessionStateProxy.SetVariable("saved", BackupAt("a.db"));
         Assert.Equal(
             ["RestoreTopologyRequired"],
             Session.Invoke("$saved | Restore-EtcdCluster -ClusterName x -Destination ./new -Confirm:$false").ErrorIds);

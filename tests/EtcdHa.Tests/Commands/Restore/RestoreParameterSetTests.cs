@@ -12,7 +12,6 @@ public sealed class RestoreParameterSetTests : CommandTest
         Set-Item function:global:Get-Set "$binding param($parameters) process { `$PSCmdlet.ParameterSetName }"
         $topology = {{WithoutSsh}}
         $backup = [Runtime.CompilerServices.RuntimeHelpers]::GetUninitializedObject([EtcdHa.EtcdBackup])
-        $backup.Topology = $topology
         $backup.Path = 'a.db'
 
         """;

@@ -22,8 +22,9 @@ internal sealed class LabSession : IDisposable
     public IReadOnlyList<string> Questions => _session.Host.Questions;
 
     /// <summary>Sets whether the operator knows the changes that a refresh asks about. That is the default.</summary>
-    public void ConfirmRefresh(bool answer)
-        => _session.Host.Confirm(caption => answer && caption.EndsWith("Confirm the refresh", StringComparison.Ordinal));
+    /// <remarks>The operator always knows the hosts that a backup names.</remarks>
+    public void ConfirmRefresh(bool answer) => _session.Host.Confirm(
+        caption => caption == "Confirm the hosts" || (answer && caption.EndsWith("Confirm the refresh", StringComparison.Ordinal)));
 
     /// <summary>Answers every question with Yes, after an action that happens while the operator reads it.</summary>
     public void ConfirmAfter(Action action) => _session.Host.Confirm(_ =>

@@ -12,6 +12,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     public void The_files_of_a_drill_never_reach_the_cluster_that_has_reused_its_host()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
+        using var home = new OpenSshHome();
         using var folder = OperatorFolder.Build(clusters.Reset());
         hosts[0].Ctl("ctl put kept yes");
         folder.Succeed($"""
@@ -154,6 +155,7 @@ public sealed class ClusterIdentityTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         string root = clusters.Reset();
+        using var home = new OpenSshHome();
         using var prod = OperatorFolder.Build(root + "/prod", $"infra0={hosts[0].Address}");
         prod.Succeed("T | Backup-EtcdCluster ../backups");
         using (Faults.WithoutRoute(hosts[0]))

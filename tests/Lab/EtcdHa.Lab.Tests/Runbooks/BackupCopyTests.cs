@@ -58,9 +58,10 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
         Assert.DoesNotContain(s3.Secret, output + leader.Root("journalctl --no-pager -q"), StringComparison.Ordinal);
         EtcdBackup backup = Succeed("Get-EtcdBackup ./offsite").As<EtcdBackup>().First();
         EtcdTopology topology = Topology("./etcd.yaml");
+        EtcdTopology saved = Topology($"{backup.Path[..backup.Path.LastIndexOf(".db", StringComparison.Ordinal)]}.cluster/topology.yaml");
         Assert.Equal(
             (topology.ClusterId, topology.BackupSchedule, topology.Members, topology.ControlPlane),
-            (backup.Topology!.ClusterId, backup.Topology.BackupSchedule, backup.Topology.Members, backup.Topology.ControlPlane));
+            (saved.ClusterId, saved.BackupSchedule, saved.Members, saved.ControlPlane));
     }
 
     [LabFact]
@@ -124,10 +125,11 @@ public sealed class BackupCopyTests(OwnClusters clusters) : RunbookTest(clusters
         s3.Run($"rclone copy offsite:etcd-backups/prod {Workstation.Folder}/offsite");
         LabEnvironment.Reset();
         Members[2].Root("rm /usr/local/bin/rclone");
-        Succeed("""
+        Succeed($"""
             $snapshot = Unprotect-EtcdSnapshot (Get-EtcdBackup ./offsite)[0].Path -KeyPath ./backup.key
-            Copy-Item ($snapshot.FullName -replace 'db$', 'cluster/topology.yaml') ./etcd.yaml
-            Restore-EtcdCluster ./etcd.yaml -BackupPath $snapshot -ClusterName prod -Confirm:$false
+            Remove-Item ./etcd.yaml, ./etcd-staging -Recurse -Force
+            Restore-EtcdCluster -BackupPath $snapshot -ClusterName prod -Confirm:$false `
+                -ConfirmHost {string.Join(", ", LabEnvironment.AllHosts().Select(host => host.Address))}
             """);
         RequireCluster(Members);
         Assert.Equal(["infra2"], Schedule().Hosts.Where(h => h.State == EtcdBackupScheduleState.CopyFailing).Select(h => h.Member.Name));

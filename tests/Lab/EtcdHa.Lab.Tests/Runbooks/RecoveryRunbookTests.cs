@@ -109,7 +109,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
         string move = $"{Restore} -Address infra0={Spare.Address}";
 
         Assert.Equal("RestoreOriginalRunning", ErrorOf(move));
-        Assert.Equal("RestoreOriginalRunning", ErrorOf(move + " -Destination ./new"));
+        Assert.Equal("RestoreOriginalRunning", ErrorOf($"{move} -Destination ./new -ConfirmHost {Members[0].Address}"));
         Assert.False(Directory.Exists($"{Workstation.Folder}/new"));
 
         MemberData.LoseHost(Members[0]);
@@ -123,7 +123,8 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
     {
         Install();
         Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
-        Succeed($"{Restore} -Rollback -Destination ./new -CaKeyPath ./etcd-staging/pki/etcd/ca.key");
+        string hosts = string.Join(", ", Members.Append(ControlPlane).Select(host => host.Address));
+        Succeed($"{Restore} -Rollback -Destination ./new -CaKeyPath ./etcd-staging/pki/etcd/ca.key -ConfirmHost {hosts}");
 
         EtcdClusterStatus status = Succeed("Get-EtcdCluster ./etcd.yaml").As<EtcdClusterStatus>().Single();
 

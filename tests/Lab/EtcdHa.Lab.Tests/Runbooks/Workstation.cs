@@ -11,18 +11,14 @@ internal sealed class Workstation : IDisposable
     /// <summary>Replaces <see cref="Home"/> in recorded output. Both have the same length, so tables stay aligned.</summary>
     public const string ShownHome = "/home/ops";
 
-    private readonly string? _originalHome = Environment.GetEnvironmentVariable("HOME");
+    private readonly OpenSshHome _home;
 
     public Workstation()
     {
-        Directory.CreateDirectory(Home, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        _home = new(Home);
         Directory.CreateDirectory(Folder);
-        Directory.CreateDirectory(Home + "/.ssh");
-        File.Copy(LabEnvironment.Key, Home + "/.ssh/id_ed25519");
-        File.Copy(LabEnvironment.KnownHosts, KnownHosts);
         Directory.CreateSymbolicLink(
             Directory.CreateDirectory(Home + "/.local/share/powershell/Modules").FullName + "/EtcdHa", BuiltModule.Root);
-        Environment.SetEnvironmentVariable("HOME", Home);
         Session = new();
         Session.Run($"Set-Location '{Folder}'").RequireNoErrors();
     }
@@ -48,8 +44,7 @@ internal sealed class Workstation : IDisposable
     public void Dispose()
     {
         Session.Dispose();
-        Environment.SetEnvironmentVariable("HOME", _originalHome);
-        Directory.Delete(Home, recursive: true);
+        _home.Dispose();
         Assert.True(StaleOutputs.Count == 0 || Approval.IsUpdating, $"{string.Join('\n', StaleOutputs)}\n{Approval.Advice}");
     }
 }

@@ -146,7 +146,8 @@ internal static class Commands
         }
 
         return $"Restore-EtcdCluster -BackupPath '{call.Snapshot}' -Destination {Workstation.Rebuilt} "
-            + $"-CaKeyPath ./etcd-staging/pki/etcd/ca.key {call.RestoreOptions}";
+            + $"-CaKeyPath ./etcd-staging/pki/etcd/ca.key {call.RestoreOptions} "
+            + $"-ConfirmHost {string.Join(", ", LabEnvironment.AllHosts().Select(host => host.Address))}";
     }
 
     private static string? Drill(Call call)

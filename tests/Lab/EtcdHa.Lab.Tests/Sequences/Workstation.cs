@@ -18,6 +18,7 @@ internal sealed partial class Workstation : IDisposable
     private const string ShortTimeouts = "'*-Etcd*:HealthTimeout' = 20; '*-Etcd*:CatchUpTimeout' = 20";
 
     private readonly List<string> _versions = [];
+    private readonly OpenSshHome _home = new();
 
     public Workstation(string root, Script script)
     {
@@ -147,7 +148,11 @@ internal sealed partial class Workstation : IDisposable
         return kill is null ? new([.. Folder.Succeed(script).As<string>()], IsKilled: false) : RunAndKill(script, kill);
     }
 
-    public void Dispose() => Folder.Dispose();
+    public void Dispose()
+    {
+        Folder.Dispose();
+        _home.Dispose();
+    }
 
     private static string Content(string folder, string pattern = "*") => string.Concat(
         Directory.GetFiles(folder, pattern, SearchOption.AllDirectories)

@@ -1,0 +1,135 @@
+using System.Management.Automation;
+using System.Net;
+using System.Net.Sockets;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Tests.Commands;
+
+/// <summary>The backup's topology leads to a port of this test, which shows whether a command has connected.</summary>
+public sealed class HostileBackupTests : CommandTest
+{
+    private const string Restore = "Restore-EtcdCluster -BackupPath ./offsite/a.db -ClusterName prod";
+
+    private readonly TcpListener _attacker = new(IPAddress.Loopback, 0);
+    private readonly Task _connection;
+
+    public HostileBackupTests()
+    {
+        _attacker.Start();
+        _connection = AcceptOneAsync();
+        int port = ((IPEndPoint)_attacker.LocalEndpoint).Port;
+        File.Copy(
+            Path.Combine(BuiltModule.Root, "tests/EtcdHa.Core.Tests/golden/snapshots/3.5.30/snapshot.db"), Folder.Write("offsite/a.db", ""),
+            overwrite: true);
+        Folder.Write("offsite/a.cluster/backup.json", """
+            { "path": "", "cluster": "prod", "source": "infra0", "time": "2026-12-23T04:17:31Z",
+              "snapshot": { "path": "", "length": 4, "sha256": "" } }
+            """);
+        Folder.Write("offsite/a.cluster/topology.yaml", $$"""
+            apiVersion: etcdha/v1
+            kind: EtcdTopology
+            name: prod
+            kubernetesVersion: v1.33.13
+            throughSsh: true
+            extraArgs: {listen-metrics-urls: "http://0.0.0.0:12379"}
+            ssh: {user: ubuntu, connectTimeout: 1s, hostKeyPolicy: AcceptNew, knownHostsFile: [~/attacked]}
+            controlPlane: ["localhost:{{port}}"]
+            members:
+            - {name: infra0, address: 10.0.0.6, ssh: "127.0.0.1:{{port}}"}
+            """);
+    }
+
+    [Fact]
+    public void WhatIf_lists_the_hosts_and_the_settings_of_a_backup_and_connects_to_no_host()
+    {
+        ScriptResult result = Session.Invoke($"{Restore} -WhatIf");
+
+        Assert.False(_connection.IsCompleted);
+        result.RequireNoErrors();
+        string shown = string.Join('\n', Session.Host.Lines);
+        Wording.Mentions(shown, "10.0.0.6", "127.0.0.1", "localhost", "http://0.0.0.0:12379", "-ConfirmHost");
+        Assert.DoesNotContain("attacked", shown, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "10.0.0.6")]
+    [InlineData("-ConfirmHost 10.0.0.6, 127.0.0.1", "localhost")]
+    [InlineData("-ConfirmHost 10.0.0.6, localhost", "127.0.0.1")]
+    [InlineData("-ConfirmHost localhost -Address infra0=10.0.0.6", "127.0.0.1")]
+    [InlineData("-ConfirmHost localhost -Address infra0=10.0.0.9", "127.0.0.1")]
+    [InlineData("-ConfirmHost localhost -LostMember infra0", "127.0.0.1")]
+    public void A_script_is_refused_unless_it_names_every_host_of_the_backup(string arguments, string unnamed)
+    {
+        ScriptResult result = Session.Invoke($"{Restore} {arguments} -Confirm:$false");
+
+        Assert.False(_connection.IsCompleted);
+        ErrorRecord error = Assert.Single(result.Errors);
+        Assert.StartsWith("RestoreHostsUnconfirmed,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Wording.Mentions(error.Exception.Message, unnamed);
+    }
+
+    [Fact]
+    public void The_restore_asks_no_question_about_hosts_that_the_command_names()
+    {
+        ScriptResult result = Session.Invoke($"{Restore} -ConfirmHost LOCALHOST, 127.0.0.1 -Address infra0=10.0.0.6");
+
+        Assert.Equal(["RestoreHostUnreachable"], result.ErrorIds);
+        Assert.Empty(Session.Host.Questions);
+        Assert.True(_connection.IsCompleted);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_restore_connects_only_if_the_operator_confirms_the_hosts(bool answer)
+    {
+        Session.Host.Confirm(_ => answer);
+
+        Session.Invoke(Restore);
+
+        Assert.Equal(answer, _connection.IsCompleted);
+        Wording.Mentions(Assert.Single(Session.Host.Questions), "10.0.0.6", "127.0.0.1", "localhost");
+    }
+
+    [Theory]
+    [InlineData("$backup | Get-EtcdCluster -Timeout 2")]
+    [InlineData("$backup | Backup-EtcdCluster -Path ./again")]
+    [InlineData("$backup | Get-EtcdSshHostKey")]
+    [InlineData("$backup | Export-EtcdTopology ./etcd.yaml")]
+    [InlineData("Export-EtcdTopology -Topology $backup.Topology -Path ./etcd.yaml")]
+    public void A_backup_is_no_topology_for_other_cmdlets(string script)
+    {
+        ScriptResult result = Session.Invoke($"$backup = Get-EtcdBackup ./offsite; {script}");
+
+        Assert.False(_connection.IsCompleted);
+        Assert.False(File.Exists(Folder["etcd.yaml"]));
+        Assert.True(result.Errors.Count > 0 || result.Terminating is not null);
+    }
+
+    [Theory]
+    [InlineData("Restore-EtcdCluster", "etcd.yaml")]
+    [InlineData("Restore-EtcdCluster", "etcd-staging/pki/etcd/ca.crt")]
+    [InlineData("New-EtcdDrillCluster -Name drill -Address infra0=10.0.0.9", "drill/etcd.yaml")]
+    public void Files_beside_the_snapshot_are_not_taken_for_those_of_the_operator(string command, string planted)
+    {
+        Folder.Write($"offsite/{planted}", File.ReadAllText(Folder["offsite/a.cluster/topology.yaml"]));
+
+        ScriptResult result = Session.Invoke($"Set-Location offsite; {command} -BackupPath ./a.db -ClusterName prod -WhatIf");
+
+        Assert.False(_connection.IsCompleted);
+        Assert.Equal(["RestoreFilesBesideBackup"], result.ErrorIds);
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        _attacker.Dispose();
+        base.Dispose(disposing);
+    }
+
+    // Later connections are refused, so that a command fails at once.
+    private async Task AcceptOneAsync()
+    {
+        using Socket socket = await _attacker.AcceptSocketAsync();
+        _attacker.Stop();
+    }
+}
