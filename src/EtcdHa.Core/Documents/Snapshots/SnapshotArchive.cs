@@ -14,6 +14,15 @@ internal static class SnapshotArchive
     private const int HeadLength = 512;
     private const int BufferLength = 1 << 20;
 
+    // Above etcd's largest recommended quota, 8 GiB. A database that is full of the revisions of one object shrinks to almost nothing.
+    private const long UsualMaxLength = 9L << 30;
+    private const long MaxRatio = 100;
+
+    /// <summary>Returns the most that a file may unpack to, so that a forged file cannot fill the disk.</summary>
+    /// <param name="freeSpace">The free bytes of the disk that gets the snapshot.</param>
+    public static long LimitFor(long packedLength, long freeSpace)
+        => Math.Min(Math.Max(UsualMaxLength, packedLength * MaxRatio), freeSpace - (freeSpace / 10));
+
     public static string ExtensionOf(EtcdCompression compression) => compression switch
     {
         EtcdCompression.Gzip => ".gz",
@@ -65,7 +74,8 @@ internal static class SnapshotArchive
     /// <returns>The number of etcd databases in an archive; 1 for a single compressed file. Only the first is written.</returns>
     /// <exception cref="SnapshotDamageException">The compressed data is damaged.</exception>
     /// <exception cref="NotSupportedException">The file uses an unsupported feature. The message describes the file.</exception>
-    public static int Unpack(Stream file, Stream target, CancellationToken cancellationToken)
+    /// <exception cref="IOException">The content has more than <paramref name="limit"/> bytes.</exception>
+    public static int Unpack(Stream file, Stream target, long limit, CancellationToken cancellationToken)
     {
         file.Position = 0;
         EtcdCompression compression = CompressionOf(Head(file));
@@ -74,7 +84,7 @@ internal static class SnapshotArchive
             if (compression == EtcdCompression.Zip)
             {
                 using var zip = new ZipArchive(file, ZipArchiveMode.Read, leaveOpen: true);
-                return CopyDatabase(zip.Entries.Select(Open), target, cancellationToken);
+                return CopyDatabase(zip.Entries.Select(Open), target, limit, cancellationToken);
             }
 
             bool isTar;
@@ -87,7 +97,7 @@ internal static class SnapshotArchive
             if (isTar)
             {
                 using var tar = new TarReader(content ?? file, leaveOpen: true);
-                return CopyDatabase(Entries(tar), target, cancellationToken);
+                return CopyDatabase(Entries(tar, limit), target, limit, cancellationToken);
             }
 
             byte[] head = Head(content ?? file);
@@ -96,8 +106,7 @@ internal static class SnapshotArchive
                 throw new NotSupportedException("compressed more than once");
             }
 
-            target.Write(head);
-            Copy(content ?? file, target, cancellationToken);
+            Copy(head, content ?? file, target, limit, cancellationToken);
             return 1;
         }
         catch (ZstdException e) when (e.Code == ZstdSharp.Unsafe.ZSTD_ErrorCode.ZSTD_error_frameParameter_windowTooLarge)
@@ -119,7 +128,7 @@ internal static class SnapshotArchive
         using Stream packed = zip?.CreateEntry(name, CompressionLevel.Fastest).Open() ?? (compression == EtcdCompression.Gzip
             ? new GZipStream(target, CompressionLevel.Fastest, leaveOpen: true)
             : new CompressionStream(target));
-        Copy(snapshot, packed, cancellationToken);
+        Copy([], snapshot, packed, long.MaxValue, cancellationToken);
     }
 
     private static bool IsTar(ReadOnlySpan<byte> head) => head.Length == HeadLength && head[257..].StartsWith("ustar"u8);
@@ -150,15 +159,19 @@ internal static class SnapshotArchive
         }
     }
 
-    private static IEnumerable<Stream> Entries(TarReader tar)
+    private static IEnumerable<Stream> Entries(TarReader tar, long limit)
     {
+        // Skipping an entry also decompresses it.
+        long length = 0;
         while (tar.GetNextEntry() is { } entry)
         {
+            length += entry.Length;
+            RequireWithin(limit, length);
             yield return entry.DataStream ?? Stream.Null;
         }
     }
 
-    private static int CopyDatabase(IEnumerable<Stream> entries, Stream target, CancellationToken cancellationToken)
+    private static int CopyDatabase(IEnumerable<Stream> entries, Stream target, long limit, CancellationToken cancellationToken)
     {
         int found = 0;
         bool hasPacked = false;
@@ -175,8 +188,7 @@ internal static class SnapshotArchive
             found++;
             if (found == 1)
             {
-                target.Write(head);
-                Copy(entry, target, cancellationToken);
+                Copy(head, entry, target, limit, cancellationToken);
             }
         }
 
@@ -188,13 +200,25 @@ internal static class SnapshotArchive
         return found;
     }
 
-    private static void Copy(Stream from, Stream to, CancellationToken cancellationToken)
+    private static void Copy(byte[] head, Stream from, Stream to, long limit, CancellationToken cancellationToken)
     {
+        to.Write(head);
+        long length = head.Length;
         byte[] buffer = new byte[BufferLength];
         while (from.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) is > 0 and int count)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            length += count;
+            RequireWithin(limit, length);
             to.Write(buffer, 0, count);
+        }
+    }
+
+    private static void RequireWithin(long limit, long length)
+    {
+        if (length > limit)
+        {
+            throw new IOException(FormattableString.Invariant($"its content is larger than the limit of {limit >> 20} MiB"));
         }
     }
 }

@@ -84,7 +84,7 @@ internal static class BackupWriter
             using var hash = SHA256.Create();
             await using (var sink = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
             {
-                SnapshotArchive.Unpack(file, sink, cancellationToken);
+                SnapshotArchive.Unpack(file, sink, backup.Snapshot.Length, cancellationToken);
             }
 
             if (!Convert.ToHexString(hash.Hash!).Equals(backup.Snapshot.Sha256, StringComparison.OrdinalIgnoreCase))

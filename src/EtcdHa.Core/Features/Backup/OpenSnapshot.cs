@@ -112,6 +112,19 @@ internal sealed class OpenSnapshot : IDisposable
 
     public void Dispose() => Content.Dispose();
 
+    private static long FreeSpaceOf(string folder)
+    {
+        try
+        {
+            return new DriveInfo(folder).AvailableFreeSpace;
+        }
+        catch (ArgumentException)
+        {
+            // On Windows, a network share is no drive.
+            return long.MaxValue;
+        }
+    }
+
     private static OpenSnapshot Unpack(string path, FileStream file, EtcdCompression compression, CancellationToken cancellationToken)
     {
         string folder = Path.GetTempPath();
@@ -121,7 +134,8 @@ internal sealed class OpenSnapshot : IDisposable
             open = new(path, CreateTemporary(folder), compression);
             try
             {
-                int count = SnapshotArchive.Unpack(file, open.Content, cancellationToken);
+                long limit = SnapshotArchive.LimitFor(file.Length, FreeSpaceOf(folder));
+                int count = SnapshotArchive.Unpack(file, open.Content, limit, cancellationToken);
                 open._damage = count switch
                 {
                     0 => new(EtcdSnapshotFault.NotDatabase, "the archive contains no etcd snapshot"),
