@@ -28,6 +28,7 @@ internal static class BackupWriter
         bool isSaved = false;
         try
         {
+            SnapshotFile.CreateFolder(folder);
             StagingFiles.CreatePrivateFolder(part);
             EtcdBackup backup = await save(part);
             EtcdCompression compression =

@@ -25,7 +25,7 @@ internal static class SnapshotFile
 
             if (createsFolder)
             {
-                StagingFiles.CreatePrivateFolder(Path.GetDirectoryName(path)!);
+                CreateFolder(Path.GetDirectoryName(path)!);
             }
 
             await WriteOrDeleteAsync(part, write, check);
@@ -42,6 +42,16 @@ internal static class SnapshotFile
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw NotRenamed(part, path, e);
+        }
+    }
+
+    /// <summary>Creates a folder for snapshots that git ignores. An existing folder is the operator's, and is left as it is.</summary>
+    public static void CreateFolder(string folder)
+    {
+        if (!Directory.Exists(folder))
+        {
+            Directory.CreateDirectory(folder);
+            File.WriteAllText(Path.Combine(folder, ".gitignore"), "# Written by EtcdHa. Snapshots contain the cluster's secrets.\n*\n");
         }
     }
 
