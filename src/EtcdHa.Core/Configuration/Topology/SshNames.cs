@@ -57,7 +57,7 @@ internal static partial class SshNames
     [GeneratedRegex(@"%[A-Za-z0-9_.-]+\z", RegexOptions.CultureInvariant)]
     private static partial Regex Zone();
 
-    // Active Directory has names such as CORP\jdoe, John O'Neil and HOST01$. SSH gateways put the target into the name, after one of @#%:+=.
+    // Active Directory has names such as CORP\jdoe, John O'Neil and HOST01$. SSH gateways use the signs @#%:+= as separators.
     [GeneratedRegex(@"\A[\p{L}\p{N}_][\p{L}\p{M}\p{N}_.\\' @#%:+=-]{0,254}\$?\z", RegexOptions.CultureInvariant)]
     private static partial Regex UserName();
 }

@@ -28,7 +28,12 @@ internal static class BackupReview
             saved.Members.Select(m => $"  {m} at {m.Address}: {Login(m.SshTarget ?? new(m.Address, port: null, userName: null))}");
         return string.Join('\n', members.Concat(saved.ControlPlaneHosts().Select(host => $"  control plane: {Login(host)}")));
 
-        EtcdSshTarget Login(EtcdSshTarget own) => new(own.HostName, own.Port ?? saved.Ssh.Port, own.UserName ?? saved.Ssh.UserName);
+        // The host comes first, because a user name can look like user@host.
+        string Login(EtcdSshTarget own)
+        {
+            EtcdSshTarget host = new(own.HostName, own.Port ?? saved.Ssh.Port, userName: null);
+            return (own.UserName ?? saved.Ssh.UserName) is { } user ? $"SSH to {host} as {user}" : $"SSH to {host}";
+        }
     }
 
     /// <summary>Returns the notes of a plan about everything that the restore takes from the files beside the snapshot.</summary>

@@ -1,3 +1,4 @@
+using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -104,7 +105,8 @@ public abstract class RestoreCommand : ProcedureCommand
         string name = string.Join(',', ClusterName);
         string? path = BackupPath.Length == 0 ? null : FilePaths.Existing(this, BackupPath, literal: true)[0];
         string? backupFolder = Directory.Exists(path) ? path : Path.GetDirectoryName(path);
-        _isRunInBackupFolder = backupFolder is not null && Path.GetRelativePath(backupFolder, FilePaths.New(this, ".")) == ".";
+        _isRunInBackupFolder =
+            backupFolder is not null && this.CurrentFolder() is { } current && Path.GetRelativePath(backupFolder, current) == ".";
         string? file = Directory.Exists(path) ? Choice(name).BestIn(path) : path;
         if (_request is not null && _request.SnapshotPath != file)
         {
@@ -228,15 +230,21 @@ public abstract class RestoreCommand : ProcedureCommand
         string list = $"The restore logs in to these hosts, which the backup names, and sends them your passwords:\n{hosts}";
         if (IsDryRun)
         {
-            string preview = $"{list}\n{string.Join('\n', BackupReview.Notes(request, ca))}\nNo host was contacted. If all hosts are yours, "
-                + $"name them with -ConfirmHost to see the rest of the plan: {confirmation}";
+            string notes = string.Join('\n', BackupReview.Notes(request, ca));
+            string preview = $"{list}\n{notes}\nNo host was contacted. "
+                + $"If all hosts are yours, name them with -ConfirmHost to see the rest of the plan: {confirmation}";
             await cluster.Pipeline.ShouldProcessAsync(preview, preview, Activity);
             return false;
         }
 
-        bool? answer = await cluster.Pipeline.AskAsync(
-            "Confirm the hosts", $"{list}\nWhoever can write the backup storage can change this list. Are all of them this cluster's hosts?");
-        return answer ?? throw new EtcdTopologyException(EtcdError.RestoreHostsUnconfirmed, confirmation, (Message)hosts);
+        const string Question = "Whoever can write the backup storage can change this list. Are all of them this cluster's hosts?";
+        bool? answer = await cluster.Pipeline.AskAsync("Confirm the hosts", $"{list}\n{Question}");
+        if (answer is null)
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreHostsUnconfirmed, confirmation, (Message)hosts);
+        }
+
+        return answer.Value;
     }
 
     private async Task ListingConfirmationsAsync(Task work, ClusterWork cluster, CancellationToken cancellationToken)

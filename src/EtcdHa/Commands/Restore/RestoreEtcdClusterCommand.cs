@@ -1,4 +1,3 @@
-using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Features.Restore;

@@ -38,6 +38,7 @@ public sealed class OpenSnapshotTests : IDisposable
     [InlineData("gzip < a.db > file; printf xxxx | dd of=file bs=1 seek=600 conv=notrunc status=none")]
     [InlineData("gzip < state > file")]
     [InlineData("tar czf file state")]
+    [InlineData("mkfifo file")]
     public void A_damaged_archive_or_one_without_a_snapshot_is_invalid(string make)
         => Assert.Equal(EtcdSnapshotIntegrity.Invalid, Read(make).Integrity);
 

@@ -61,7 +61,7 @@ public sealed class BackupTopologyTests
     {
         string yaml = Header + $$$"""
             name: prod
-            kubeadmApiVersion: v1beta3
+            kubeadmApiVersion: v1beta4
             managedBy: Kubeadm
             image: example.com/other:3.5.30-0@sha256:{{{new string('a', 64)}}}
             dataDir: /data
@@ -118,7 +118,8 @@ public sealed class BackupTopologyTests
 
         Assert.Equal(written, taken);
         string shown = string.Join('\n', BackupReview.Settings(taken).Split('\n').Skip(1).Select(line => line["  | ".Length..]));
-        Assert.Equal(written, TopologyFile.Read($"apiVersion: etcdha/v1\nkind: EtcdTopology\n{shown}", "plan"));
+        EtcdTopology fromPlan = TopologyFile.Read($"apiVersion: etcdha/v1\nkind: EtcdTopology\n{shown}", "plan");
+        Assert.Equal(written, TopologyRules.Validate(fromPlan).Topology);
     }
 
     [Fact]

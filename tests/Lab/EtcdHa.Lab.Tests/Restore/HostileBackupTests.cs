@@ -25,6 +25,7 @@ public sealed class HostileBackupTests(OwnClusters clusters) : RunbookTest(clust
             Install-EtcdCluster ./etcd.yaml -SkipPreflight -Confirm:$false
             Backup-EtcdCluster ./etcd.yaml ./offsite
             """);
+        Assert.Contains("*", File.ReadAllLines(Workstation.Folder + "/offsite/.gitignore"));
         Tamper(Assert.Single(Directory.GetDirectories(Workstation.Folder + "/offsite")));
         string rollback = "Restore-EtcdCluster -BackupPath ./offsite -ClusterName prod -Rollback -Destination ./new "
             + "-CaKeyPath ./etcd-staging/pki/etcd/ca.key";
@@ -40,7 +41,7 @@ public sealed class HostileBackupTests(OwnClusters clusters) : RunbookTest(clust
             Assert.Contains(Listener, Shown, StringComparison.Ordinal);
 
             Succeed($"{rollback} -WhatIf");
-            Assert.Contains($"ubuntu@{Attacker.Address}", Shown, StringComparison.Ordinal);
+            Assert.Contains($"control plane: SSH to {Attacker.Address}", Shown, StringComparison.Ordinal);
             Assert.Contains("CN=attacker", Shown, StringComparison.Ordinal);
             Assert.Equal(
                 ["RestoreHostsUnconfirmed"],
