@@ -1,4 +1,4 @@
-# The unit tests and an import of the package on each operating system, and .ci/run with the lab in a Debian container.
+# The unit tests and an import of the package on each operating system, a package audit, and .ci/run with the lab in a Debian container.
 name: CI
 
 on:
@@ -57,6 +57,23 @@ jobs:
         with:
           name: test-results-${{ matrix.os }}
           path: output/test-results
+
+  # Other builds skip the audit, because they must work without the advisory service.
+  # A known vulnerability fails this job, and so does a service that does not answer, because warnings are errors.
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+
+      - name: Audit the packages
+        run: dotnet restore EtcdHa.sln --locked-mode -p:NuGetAudit=true -p:NuGetAuditMode=all
 
   # The lab needs root on Debian. A step starts the container, because a container job could not prepare the runner first.
   lab:
