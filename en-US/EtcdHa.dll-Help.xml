@@ -599,7 +599,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten.</maml:para>
+            <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created, with a .gitignore file that keeps the backups out of git.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -762,7 +762,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten.</maml:para>
+            <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created, with a .gitignore file that keeps the backups out of git.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -949,7 +949,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten.</maml:para>
+          <maml:para>The folder for the backup, or the path of a snapshot file that ends in .db. In a folder, the file name is generated. Existing files are never overwritten. A missing folder is created, with a .gitignore file that keeps the backups out of git.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -3369,7 +3369,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The folder for the backups. It is created if it does not exist.</maml:para>
+            <maml:para>The folder for the backups. A missing folder is created, with a .gitignore file that keeps it out of git.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3526,7 +3526,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="0" aliases="LiteralPath">
           <maml:name>Path</maml:name>
           <maml:description>
-            <maml:para>The folder for the backups. It is created if it does not exist.</maml:para>
+            <maml:para>The folder for the backups. A missing folder is created, with a .gitignore file that keeps it out of git.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3707,7 +3707,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="1" aliases="LiteralPath">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>The folder for the backups. It is created if it does not exist.</maml:para>
+          <maml:para>The folder for the backups. A missing folder is created, with a .gitignore file that keeps it out of git.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>

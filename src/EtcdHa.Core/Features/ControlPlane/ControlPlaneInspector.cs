@@ -1,6 +1,5 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Config;
 using EtcdHa.Core.Transport.Ssh.Connections;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -45,6 +46,6 @@ public sealed class ListedHostsTests
         Assert.Empty(_connector.Targets);
     }
 
-    private Task ConnectAsync(ResolvedSshTarget target)
+    private Task<ISshTransport> ConnectAsync(ResolvedSshTarget target)
         => new ListedHosts(_connector, ListedHosts.NamesIn(Topology)).ConnectAsync(target, TestContext.Current.CancellationToken);
 }
