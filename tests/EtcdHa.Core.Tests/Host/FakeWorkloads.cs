@@ -21,6 +21,12 @@ internal static class FakeWorkloads
             exec setpriv --reuid {user} --regid {user} --clear-groups "$folder/$name" -c 'read -r line; :' "$@"
             """);
 
+    // The process has copies of all mounts of the host.
+    public static Task<HostProcess> StartRootlessAsync(this TestHost host, string command, string cgroup, int user, string namespaces)
+        => StartAsync(host, command, cgroup, "", $"""
+            exec setpriv --reuid {user} --regid {user} --clear-groups unshare {namespaces} "$folder/$name" -c 'read -r line; :' "$@"
+            """);
+
     // The script "prepare" runs as root in the container's root directory, and still sees the host's files.
     public static Task<HostProcess> StartInContainerAsync(
         this TestHost host, string command, string cgroup, int user = 0, string prepare = ":", bool hasHostNetwork = true)

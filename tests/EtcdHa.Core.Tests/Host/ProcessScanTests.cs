@@ -51,6 +51,28 @@ public sealed class ProcessScanTests
         Assert.Empty(await CountedAsync(host, program => host.StartOnHostAsync(program, cgroup, user: 1001)));
     }
 
+    [Theory]
+    [InlineData(Session, "-Urn")]
+    [InlineData(Session, "-Urnm")]
+    [InlineData("/system.slice/cron.service", "-Urn")]
+    [InlineData("/system.slice/cron.service", "-Urm")]
+    [InlineData("/user.slice/user-1001.slice/user@1001.service" + Pod, "-Urnm")]
+    public async Task The_process_of_an_ordinary_user_does_not_count_in_namespaces_of_its_own(string cgroup, string namespaces)
+    {
+        await using TestHost host = await CreateAsync(owner: 2379);
+
+        Assert.Empty(await CountedAsync(host, program => host.StartRootlessAsync(program, cgroup, user: 1001, namespaces)));
+    }
+
+    [Fact]
+    public async Task The_rootless_etcd_of_the_owner_of_the_data_counts()
+    {
+        await using TestHost host = await CreateAsync(owner: 2379);
+        using HostProcess etcd = await host.StartRootlessAsync(Etcd, Session, user: 2379, "-Urnm");
+
+        Assert.Equal(["etcd", "member", "in use"], await CountedAsync(host));
+    }
+
     [Fact]
     public async Task A_setuid_program_that_a_user_has_started_under_another_name_does_not_count()
     {

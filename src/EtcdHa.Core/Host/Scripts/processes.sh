@@ -1,7 +1,8 @@
 # shellcheck shell=sh disable=SC2046,SC2086
 # The only scan for etcd and the components of the control plane. Needs the function uid.
 # Any Pod and any user can give a process any name and any arguments. "processes_of DIRECTORY NAME..." therefore prints the ID of a process
-# with one of these names only if it is the host's own (is_of_host), has mounted the directory, or has opened etcd's database in it.
+# with one of these names only if it is the host's own (is_of_host), or has opened etcd's database in the directory. A Pod, and a process
+# of the host's with its own network, count if they have mounted the directory.
 # DIRECTORY is etcd's data directory, or else /etc/kubernetes. The host's own processes come first.
 # No program is started for each of the other processes, and none of their files is opened, because there may be thousands of them.
 
@@ -91,11 +92,14 @@ processes_of() ( # DIRECTORY NAME...
     for process in /proc/[0-9]*; do
         id=${process#/proc/}
         has_name "$id" "$@" || continue
-        if is_workload "$id"; then
-            # A component that does not use the host's network belongs to another cluster. An etcd could still write to the data.
-            if [ "$program" = etcd ] || ! has_own_namespace "$id" net; then workloads="$workloads $id"; fi
-        elif is_of_host "$id"; then of_host="$of_host $id"
-        else of_users="$of_users $id"; fi
+        # A component that does not use the host's network belongs to another cluster. An etcd could still write to the data.
+        if [ "$program" != etcd ] && has_own_namespace "$id" net; then continue; fi
+        read_cgroup "$id"
+        if [ -n "$pod" ]; then workloads="$workloads $id"
+        # Any user can create namespaces, and then still has all mounts of the host. So the mounts of a user's process mean nothing.
+        elif ! is_of_host "$id"; then of_users="$of_users $id"
+        elif has_own_namespace "$id" net; then workloads="$workloads $id"
+        else of_host="$of_host $id"; fi
     done
     for id in $of_host $(having_mounted $workloads || :) $(having_opened $workloads $of_users || :); do
         case $printed in *" $id "*) continue ;; esac

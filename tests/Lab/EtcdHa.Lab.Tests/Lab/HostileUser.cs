@@ -11,6 +11,7 @@ internal static class HostileUser
         cp /usr/bin/catatonit etcd; cp etcd kube-apiserver
         ./kube-apiserver -P -- --etcd-servers=https://10.0.0.99:2379 &
         for i in $(seq 200); do ./etcd -P -- --data-dir=/var/lib/etcd --client-cert-auth=false & done
+        for i in $(seq 20); do unshare -Urn ./etcd -P -- --name=evil --data-dir=/x & done
         sleep 1; touch started; wait
         END
         systemd-run --quiet --collect --unit jobs --uid nobody sh /tmp/hostile.sh
