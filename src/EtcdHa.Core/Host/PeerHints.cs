@@ -8,18 +8,23 @@ namespace EtcdHa.Core.Host;
 
 /// <summary>The addresses at which a host's files and connections suggest other members. Only asking there can confirm one.</summary>
 /// <param name="Connected">The hosts that connect to the peer port.</param>
-/// <param name="Named">The hosts in peer URLs in the data files, and the nodes with an etcd pod.</param>
+/// <param name="Named">The hosts in the member lists of raft snapshots.</param>
 /// <param name="Endpoints">The control plane endpoints. They may be a load balancer, or another name of this host.</param>
 internal sealed record PeerHints(IReadOnlyList<string> Connected, IReadOnlyList<string> Named, IReadOnlyList<string> Endpoints)
 {
     /// <summary>Longer than the limits within the script.</summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(75);
 
     private const int MaxHints = 32;
 
     public static PeerHints None { get; } = new([], [], []);
 
-    public IEnumerable<string> Peers => Connected.Union(Named);
+    /// <summary>
+    /// The nodes with an etcd pod, and the hosts in peer URLs anywhere in the data. A worker node can supply them, so they are only probed.
+    /// </summary>
+    public IReadOnlyList<string> FromPods { get; private init; } = [];
+
+    public IEnumerable<string> Peers => Connected.Union(Named).Union(FromPods);
 
     /// <param name="readsData">Whether to also search the data files, which takes several seconds for a large database.</param>
     public static HostQuery<PeerHints> Query(string dataDirectory, int peerPort, bool readsData) => new(
@@ -29,8 +34,11 @@ internal sealed record PeerHints(IReadOnlyList<string> Connected, IReadOnlyList<
             + FileSearch.Function + ShellScript.Load("peer-hints.sh"),
         answer => new(
             Usable(answer.Values("socket").Select(AddressOfSocket).Concat(answer.Values("connected").Select(Address))),
-            Usable(answer.Values("node").Select(Address).Concat(answer.Values("url").Select(HostOf))),
-            Usable(answer.Values("endpoint").Select(HostOf))));
+            Usable(answer.Values("member-url").Select(HostOf)),
+            Usable(answer.Values("endpoint").Select(HostOf)))
+        {
+            FromPods = Usable(answer.Values("node").Select(Address).Concat(answer.Values("url").Select(HostOf))),
+        });
 
     private static string[] Usable(IEnumerable<string?> hosts) =>
     [

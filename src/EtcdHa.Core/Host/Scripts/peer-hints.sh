@@ -11,14 +11,20 @@ cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -n "s/^ *[0-9]*: [0-9A-F]*:$h
 
 # Peer URLs are plain text, so they are also found in a damaged file, and in the copies that kubeadm and people make.
 if is_shared "${data%/*}"; then neighbors=; else neighbors='*'; fi
-set --
-for file in "$data"$neighbors/member*/snap/*.snap "$data"$neighbors/member*/wal/*.wal "$data"$neighbors/member*/snap/db \
-    /etc/kubernetes/tmp/kubeadm-backup-etcd-*/etcd/member/snap/*.snap; do
-    [ ! -f "$file" ] || set -- "$@" "$file"
-done
-timeout 20 cat -- "$@" /dev/null 2>/dev/null \
-    | LC_ALL=C tr -s '\000' '\n' | LC_ALL=C grep -aoE "https?://[][A-Za-z0-9.:-]+:$port" \
-    | sort | uniq -c | sort -rn | head -n 32 | sed 's/^ *[0-9]* /url|/'
+urls_in() { # LABEL FILE...
+    label=$1
+    shift
+    for file; do
+        shift
+        [ ! -f "$file" ] || set -- "$@" "$file"
+    done
+    timeout 20 cat -- "$@" /dev/null 2>/dev/null \
+        | LC_ALL=C tr -s '\000' '\n' | LC_ALL=C grep -aoE "https?://[][A-Za-z0-9.:-]+:$port" \
+        | sort | uniq -c | sort -rn | head -n 32 | sed "s/^ *[0-9]* /$label|/"
+}
+# A raft snapshot has the members, but no Kubernetes objects. The log and the database also have whatever a Pod's author has written.
+urls_in member-url "$data"$neighbors/member*/snap/*.snap /etc/kubernetes/tmp/kubeadm-backup-etcd-*/etcd/member/snap/*.snap
+urls_in url "$data"$neighbors/member*/wal/*.wal "$data"$neighbors/member*/snap/db
 
 # The other API servers know all nodes. A load balancer may first choose this node's, which is down.
 sed -n 's/^ *server: *\(https:[^ ]*\).*/endpoint|\1/p' /etc/kubernetes/admin.conf /etc/kubernetes/kubelet.conf 2>/dev/null || :

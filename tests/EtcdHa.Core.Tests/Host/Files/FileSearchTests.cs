@@ -90,7 +90,23 @@ public sealed class FileSearchTests
 
         PeerHints hints = await host.Session.QueryAsync(PeerHints.Query($"{parent}/etcd", 2380, readsData: true), Token);
 
-        Assert.Equal(peers.Split(' '), hints.Named.Order());
+        Assert.Equal(peers.Split(' '), hints.Peers.Order());
+    }
+
+    [Fact]
+    public async Task An_address_that_a_Pod_can_supply_is_probed_but_names_no_member()
+    {
+        await using TestHost host = await CreateAsync(
+            ("/var/lib/etcd/member/snap/1.snap", "https://10.0.0.7:2380\n", ":"),
+            ("/var/lib/etcd/member/snap/db", """{"peerURLs":["https://10.0.0.8:2380"]}""", ":"),
+            ("/var/lib/etcd/member/wal/1.wal", "https://10.0.0.9:2380\n", ":"),
+            ("/etc/kubernetes/admin.conf", "", ":"));
+        host.Install("kubectl", """echo '{"hostIP":"10.0.0.10"}'""");
+
+        PeerHints hints = await host.Session.QueryAsync(PeerHints.Query("/var/lib/etcd", 2380, readsData: true), Token);
+
+        Assert.Equal(["10.0.0.7"], hints.Named);
+        Assert.Equal(["10.0.0.10", "10.0.0.7", "10.0.0.8", "10.0.0.9"], hints.Peers.Order(StringComparer.Ordinal));
     }
 
     // The host gets its own /tmp, /home and /root. Its programs are in this machine's /tmp, and must stay there.
