@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.Certificates;
 
@@ -19,31 +20,52 @@ internal sealed class ClientKeyChoice(PlacedCertificate? stagedCa, int hostCount
     /// <summary>Checks whether the files of further hosts could not improve the choice.</summary>
     public bool IsSettled(IReadOnlyList<HostClientFiles> hosts)
     {
-        PlacedCertificate trusted = TrustedCas(hosts);
-        return hosts.Any(host => IsValid(host.Certificate, trusted) && !host.Ca.Fingerprints.Except(trusted.Fingerprints).Any());
+        HostClientFiles[] own = OfCluster(hosts);
+        PlacedCertificate trusted = CasOf(own);
+        return own.Any(host => IsValid(host.Certificate, trusted) && !host.Ca.Fingerprints.Except(trusted.Fingerprints).Any());
     }
 
-    /// <summary>Returns null if no host has a key under a trusted CA.</summary>
+    /// <summary>Returns null if no host of this cluster has a key under a trusted CA.</summary>
     public EtcdClientCredentials? Choose(IReadOnlyList<HostClientFiles> hosts)
     {
-        PlacedCertificate trusted = TrustedCas(hosts);
+        HostClientFiles[] own = OfCluster(hosts);
+        PlacedCertificate trusted = CasOf(own);
 
         // If etcd refuses an expired or wrong certificate of one of the cluster's own hosts, the diagnosis names that certificate.
-        HostClientFiles? chosen = hosts.FirstOrDefault(host => IsValid(host.Certificate, trusted))
-            ?? hosts.FirstOrDefault(host => host.Ca.Overlaps(trusted));
+        HostClientFiles? chosen = own.FirstOrDefault(host => IsValid(host.Certificate, trusted))
+            ?? own.FirstOrDefault(host => host.Ca.Overlaps(trusted));
         return chosen?.Credentials.Trusting(trusted.Pem);
     }
 
     private static IEnumerable<string> CasIn(PlacedCertificate? file)
         => Pem.Certificates(file?.Pem ?? "").Select(der => Pem.Write(Pem.Certificate, der)).Distinct();
 
+    // As for kubeadm, that is the first CA of the file, unless it has signed another one.
+    private static CertificateDocument? OwnCaIn(PlacedCertificate file)
+        => TrustedCas.Candidates([.. file.Documents.OfType<CertificateDocument>()], key: null).FirstOrDefault();
+
     private bool IsValid(PlacedCertificate file, PlacedCertificate trusted)
         => file.Document?.NotAfter > now && CertificateChain.Verify(file.Documents, trusted.Documents, now).Ca is not null;
 
-    // During a colleague's rotation, most hosts trust a new CA beside the staged one.
-    private PlacedCertificate TrustedCas(IReadOnlyList<HostClientFiles> hosts)
+    // Only the cluster's own CA shows membership. Other clusters may share a further CA, such as the company's root.
+    private HostClientFiles[] OfCluster(IReadOnlyList<HostClientFiles> hosts)
     {
-        IEnumerable<HostClientFiles> own = hosts.Where(host => stagedCa is null || host.Ca.Overlaps(stagedCa));
+        var claim = MostHosts.Say(hosts, host => OwnCaIn(host.Ca)?.Sha256, hostCount);
+        PlacedCertificate? file = stagedCa ?? (claim is { IsMajority: true } ? claim.Hosts[0].Ca : null);
+        if (file is null || OwnCaIn(file) is not { } own)
+        {
+            return [];
+        }
+
+        return [.. hosts.Where(host => host.Ca.Fingerprints.Contains(own.Sha256) || IsUnderOwnCa(host.Certificate))];
+
+        bool IsUnderOwnCa(PlacedCertificate leaf)
+            => leaf.Document is not null && CertificateChain.Verify(leaf.Documents, [own], now).Ca is not null;
+    }
+
+    // During a colleague's rotation, most hosts trust a new CA beside the staged one.
+    private PlacedCertificate CasOf(HostClientFiles[] own)
+    {
         IEnumerable<string> ofMostHosts = own.SelectMany(host => CasIn(host.Ca)).GroupBy(ca => ca)
             .Where(same => QuorumRule.IsMajority(same.Count(), hostCount)).Select(same => same.Key);
         return new(string.Concat(CasIn(stagedCa).Union(ofMostHosts)), default);

@@ -16,6 +16,9 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
     /// <summary>See <see cref="ClusterRecorder.LacksDisks"/>.</summary>
     public bool LacksDisks { get; private init; }
 
+    /// <summary>Whether the members with <see cref="Id"/> are not the topology's cluster.</summary>
+    public bool IsForeign { get; private init; }
+
     /// <summary>Null if no member answers and the topology has no UID.</summary>
     public string? Uid => History.Cluster.Uid;
 
@@ -37,7 +40,8 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
         string? uid = id is null ? topology.ClusterUid
             : ClusterIdentity.ChooseUid(topology, id, caSha256, records, keys.Values.Select(key => key.Uid));
         ClusterIdentity cluster = ClusterIdentity.Of(topology with { ClusterId = id ?? topology.ClusterId, ClusterUid = uid });
-        if (ClusterIdentity.Of(topology).Owns(cluster) == Ownership.Foreign)
+        bool isForeign = ClusterIdentity.Of(topology).Owns(cluster) == Ownership.Foreign;
+        if (isForeign)
         {
             context.Events.Warning(
                 $"The members have the cluster UID {uid}, but the topology has {topology.ClusterUid}. Run Get-EtcdCluster.");
@@ -46,6 +50,7 @@ internal sealed record BackedUpCluster(ClusterView View, ClusterHistory History,
         return new(view, ClusterRecorder.HistoryOf(context, cluster, view, hosts).With(backups), keys)
         {
             Id = id,
+            IsForeign = isForeign,
             LacksDisks = ClusterRecorder.LacksDisks(keys, hosts),
         };
     }

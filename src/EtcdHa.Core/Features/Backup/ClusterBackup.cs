@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Staging;
 
@@ -59,7 +60,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         EtcdQuorumMember[] usable =
         [
             .. view.Quorum.Members.Where(m => m.Health?.MemberId is not null && sources.Any(s => s.Name == m.Member?.Name))
-                .OrderByDescending(m => cluster.HasKeptData(m.Member!))
+                .OrderByDescending(m => cluster.HasKeptData(m.Member!)).ThenByDescending(m => m.Health?.ClusterId == cluster.Id)
                 .ThenByDescending(m => m.ServingState == EtcdServingState.Serving).ThenByDescending(m => m.IsLeader)
                 .ThenByDescending(m => m.Health?.RaftAppliedIndex),
         ];
@@ -69,14 +70,23 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.SnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
         }
 
+        EtcdQuorumMember[] own = [.. usable.Where(m => !cluster.IsForeign || m.Health?.ClusterId != cluster.Id)];
+        if (own.Length == 0)
+        {
+            throw OtherCluster(string.Join(", ", usable.Select(m => m.Member)), cluster.Uid);
+        }
+
         foreach (string alarm in view.Alarms)
         {
             context.Events.Warning(
                 $"The etcd alarm {alarm} is active. The alarm will also be active in a cluster restored from this backup.");
         }
 
-        return usable;
+        return own;
     }
+
+    private EtcdClusterException OtherCluster(string members, string? uid)
+        => new(EtcdError.SnapshotOfOtherCluster, members, uid, context.Topology.ClusterUid) { Subject = context.Topology };
 
     private async Task<EtcdBackup> SaveAsync(
         BackedUpCluster cluster, EtcdQuorumMember[] order, string folder, CancellationToken cancellationToken)
@@ -91,7 +101,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 "The members run without their data disks, so this backup may lack the cluster's data. Run Get-EtcdCluster.");
         }
 
-        if (cluster.Id is { } id && (!(hasOtherKey || cluster.LacksDisks) || cluster.Break is not null))
+        if (cluster is { IsForeign: false, Id: { } id } && (!(hasOtherKey || cluster.LacksDisks) || cluster.Break is not null))
         {
             await ClusterRecorder.RecordAsync(context, cluster.History, id, cluster.Keys, cancellationToken);
         }
@@ -132,6 +142,12 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 // A member that has missed a restore, or that runs in another cluster, has its own cluster ID.
                 string? clusterId = order[i].Health?.ClusterId ?? cluster.Id;
                 string? uid = clusterId == cluster.Id ? cluster.Uid : snapshot.ClusterUid;
+                if (ClusterIdentity.Of(context.Topology).Owns(new(uid)) == Ownership.Foreign)
+                {
+                    FileRetry.Delete(path);
+                    throw OtherCluster(member.Name, uid);
+                }
+
                 return _inspector.Describe(member, time, clusterId, uid, snapshot) with
                 {
                     HasLeader = order[i].ServingState == EtcdServingState.Serving,

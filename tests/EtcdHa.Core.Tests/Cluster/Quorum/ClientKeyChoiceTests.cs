@@ -66,6 +66,26 @@ public sealed class ClientKeyChoiceTests : IDisposable
         AssertUses(Choice(staged: _own).Choose([Host(_other), expired]), expired, _own);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_common_root_does_not_make_the_host_of_a_sibling_CA_a_member(bool isStaged)
+    {
+        using TestCa root = new();
+        using TestCa own = new(root);
+        using TestCa sibling = new(root);
+        HostClientFiles member = Host(own, trusted: [own, root]);
+        HostClientFiles reinstalled = Host(sibling, trusted: [sibling, root]);
+        reinstalled = reinstalled with { Certificate = new($"{reinstalled.Certificate.Pem}\n{sibling.Pem}", default) };
+        HostClientFiles ofRoot = Host(root);
+        ClientKeyChoice choice = new(isStaged ? member.Ca : null, hostCount: 3, DateTimeOffset.UtcNow);
+
+        Assert.Null(choice.Choose([reinstalled]));
+        Assert.Null(choice.Choose([reinstalled, ofRoot]));
+        Assert.False(choice.IsSettled([ofRoot]));
+        AssertUses(choice.Choose([reinstalled, member, member]), member, own, root);
+    }
+
     public void Dispose()
     {
         _own.Dispose();

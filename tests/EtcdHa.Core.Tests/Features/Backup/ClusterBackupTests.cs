@@ -189,6 +189,39 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task Another_cluster_at_the_addresses_is_neither_saved_nor_written_to()
+    {
+        await using TestCluster cluster = await StartAsync();
+        cluster.Topology = cluster.Topology with { ClusterId = "1234", ClusterUid = ClusterUid.New() };
+        List<string> calls = [];
+        FakeHealth health = Health() with
+        {
+            Maintenance = (_, call) =>
+            {
+                calls.Add(call);
+                return Task.CompletedTask;
+            },
+        };
+
+        Assert.Equal("SnapshotOfOtherCluster", await RefusalAsync(cluster, health, _files.Path));
+
+        Assert.Empty(calls);
+        Assert.Empty(BackupFiles.FindIn(_files.Path));
+    }
+
+    [Fact]
+    public async Task A_cluster_that_a_colleague_has_restored_is_saved_although_it_has_a_new_ID()
+    {
+        await using TestCluster cluster = await StartAsync();
+        string uid = ClusterUid.New();
+        cluster.Topology = cluster.Topology with { ClusterId = "1234", ClusterUid = uid };
+
+        EtcdBackup backup = await TakeAsync(cluster, Health() with { Key = new(uid, 1) }, _files.Path);
+
+        Assert.Equal(uid, backup.ClusterUid);
+    }
+
+    [Fact]
     public async Task A_backup_stays_verified_after_a_later_compaction_but_not_after_a_hash_mismatch()
     {
         await using TestCluster cluster = await StartAsync();
