@@ -20,11 +20,15 @@ internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMemb
     /// <summary>Whether the hosts keep their certificates and their kubelet, for example because kubeadm owns them.</summary>
     public bool OnlyManifests { get; init; }
 
+    /// <summary>The names of the members for which <see cref="MemberTarget.DropsFurtherCas"/> is set.</summary>
+    public IReadOnlyList<string> WithFurtherCas { get; init; } = [];
+
     /// <param name="session">Null if the host's name is not needed.</param>
     public MemberTarget Target(EtcdMember member, HostSession? session = null)
         => new(Topology, member, session?.HostName ?? "", StagingPath)
         {
             Settings = Settings,
             Kept = Kept.GetValueOrDefault(member.Name),
+            DropsFurtherCas = WithFurtherCas.Contains(member.Name),
         };
 }

@@ -18,6 +18,9 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
     /// </summary>
     public KeptManifest? Kept { get; init; }
 
+    /// <summary>Whether the host's CA file has the staged CAs and further ones, and the staged file may replace it.</summary>
+    public bool DropsFurtherCas { get; init; }
+
     public KubeletOptions Kubelet => KubeletOptions.Of(Topology, Member);
 
     /// <summary>The manifest that kubeadm on the host has generated; null if EtcdHa generates it.</summary>

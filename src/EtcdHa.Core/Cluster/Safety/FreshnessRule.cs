@@ -112,9 +112,14 @@ internal static class FreshnessRule
         }
 
         HostFacts[] hosts = [.. facts.Members.Where(host => facts.TrustsStagedCa(host) == true)];
-        return facts.Claim(hosts, host => SetOf(host.Ca!)) is { IsUndisputed: true } claim && claim.Value != SetOf(staged)
-            ? ["the hosts do not trust the same CAs as the staging folder"]
-            : [];
+        if (facts.Claim(hosts, host => SetOf(host.Ca!)) is not { IsUndisputed: true } claim || claim.Value == SetOf(staged))
+        {
+            return [];
+        }
+
+        // The only remedy is a refresh, which must not be needed to trust a CA that only a minority names.
+        bool addsCa = claim.Hosts[0].Ca!.Fingerprints.Except(staged.Fingerprints).Any();
+        return claim.IsMajority || !addsCa ? ["the hosts do not trust the same CAs as the staging folder"] : [];
 
         static string SetOf(PlacedCertificate file) => string.Join(' ', file.Fingerprints.Distinct().Order(StringComparer.Ordinal));
     }

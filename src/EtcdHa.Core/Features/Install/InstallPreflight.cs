@@ -60,9 +60,15 @@ internal static class InstallPreflight
 
         PreflightHost[] checkedHosts = await Task.WhenAll(request.Members.Select(m => PreflightHost.OpenAsync(
             m,
-            new MemberTarget(request.Topology, m, "", request.StagingPath).Expected(),
+            ExpectedOn(m),
             context.Hosts.NameOf,
             member => context.Hosts.OpenAsync(member, cancellationToken))));
+        ExpectedFiles ExpectedOn(EtcdMember member)
+        {
+            ExpectedFiles staged = new MemberTarget(request.Topology, member, "", request.StagingPath).Expected();
+            return request.WithFurtherCas.Contains(member.Name) ? staged with { CaSha256 = null } : staged;
+        }
+
         Task<IReadOnlyList<EtcdHostCheck>> CheckAsync() => HostPreflight.RunAsync(
             request.Topology,
             [

@@ -56,6 +56,9 @@ internal static class MemberFilesCopier
 
     // During a CA rotation, a host that was down can still have the CA file of an earlier phase.
     private static EtcdHostException? Refusal(MemberTarget target, HostState state)
-        => new StagedRotation(new(target.StagingPath)).CaFileHashes.Contains(state.Paths.GetValueOrDefault(CaPath(target))?.Sha256) ? null
+    {
+        string? found = state.Paths.GetValueOrDefault(CaPath(target))?.Sha256;
+        return target.DropsFurtherCas || new StagedRotation(new(target.StagingPath)).CaFileHashes.Contains(found) ? null
             : new(EtcdError.HostCaMismatch, target.HostName, CaPath(target)) { Subject = target.Member };
+    }
 }

@@ -446,7 +446,12 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     private PlanRequest Install(RestoreState state, EtcdTopology topology, IReadOnlyList<EtcdMember> members)
-        => new(topology, members, context.StagingPath, new()) { Kept = state.Manifests, OnlyManifests = state.IsInPlace };
+        => new(topology, members, context.StagingPath, new())
+        {
+            Kept = state.Manifests,
+            OnlyManifests = state.IsInPlace,
+            WithFurtherCas = state.IsInPlace ? [] : state.Ca.MembersWithFurtherCas(state, context.Topology.Members.Count),
+        };
 
     private Task ForEachAsync(
         RestoreState state, IEnumerable<EtcdMember> members, Func<HostSession, MemberTarget, DataRestorer, CancellationToken, Task> work,

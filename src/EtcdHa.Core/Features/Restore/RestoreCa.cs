@@ -1,7 +1,9 @@
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Restore;
@@ -38,6 +40,35 @@ internal sealed record RestoreCa(string? Certificate, string? KeyPath)
         // A survivor, a running cluster and a restore in place keep the certificates, so a new CA is never the right choice for them.
         bool keepsCertificates = request.SnapshotPath is null || request.RollsBack || RestoreRule.IsInPlace(context.Topology);
         return new(isStaged || keepsCertificates ? folder.Ca.ReadPair(now).CertificatePem : null, null);
+    }
+
+    /// <summary>Returns a note for each CA of the backup or of a host that the restored cluster will not trust.</summary>
+    public IEnumerable<string> DroppedNotes(RestoreRequest request, RestoreState state)
+    {
+        if (request.IsCopy || state.IsInPlace)
+        {
+            return [];
+        }
+
+        string? saved = request.SnapshotPath is { } path ? new BackupFiles(path).ReadCa() : null;
+        IEnumerable<(string Source, string? Pem)> files =
+            state.Members.Select(m => ($"on {m}", state.Hosts[m.Name].Ca?.Pem)).Prepend(("in the backup", saved));
+        string[] kept = [.. new PlacedCertificate(Certificate ?? "", default).Fingerprints];
+        return from file in files
+               from ca in CertificateDocument.ReadAll(file.Pem ?? "").OfType<CertificateDocument>()
+               where !kept.Contains(ca.Sha256)
+               group file.Source by BackupReview.Describe(ca) into same
+               select $"The restored cluster will not trust the CA {same.Key}, which is {string.Join(" and ", same.Distinct())}. "
+                   + "That CA is dropped, and its clients lose their access.";
+    }
+
+    /// <summary>Returns the members whose CA file has further CAs; none if they are a majority, whose CAs a restore must keep.</summary>
+    public string[] MembersWithFurtherCas(RestoreState state, int hostCount)
+    {
+        HashSet<string> kept = [.. new PlacedCertificate(Certificate ?? "", default).Fingerprints];
+        string[] wider =
+            [.. state.Members.Select(m => m.Name).Where(name => kept.IsProperSubsetOf(state.Hosts[name].Ca?.Fingerprints ?? []))];
+        return kept.Count == 0 || QuorumRule.IsMajority(wider.Length, hostCount) ? [] : wider;
     }
 
     /// <summary>Returns the phase that creates the files that a new workstation lacks.</summary>

@@ -189,8 +189,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             OnAbort = ApiServers.Controllers.StartAsync,
             Notes =
             [
-                .. BackupReview.Notes(request, state.Ca), .. VersionNotes(state), .. EarlierUndoNotes(state),
-                .. pending.Length == 0 ? [] : Notes(state), .. Hold.Notes,
+                .. BackupReview.Notes(request, state.Ca), .. state.Ca.DroppedNotes(request, state), .. VersionNotes(state),
+                .. EarlierUndoNotes(state), .. pending.Length == 0 ? [] : Notes(state), .. Hold.Notes,
             ],
             DataLoss = pending.Length == 0 ? null : DataLoss(state),
             Downtime = state.IsLive ? "the cluster is unavailable from the stop of the members until they have started again." : null,

@@ -279,6 +279,16 @@ public sealed partial class SafetyRulesTests
     }
 
     [Fact]
+    public void The_only_survivor_cannot_make_a_restore_depend_on_its_further_CA()
+    {
+        PlacedCertificate both = new(CaFile.Pem + OtherCa().Pem, Make.Now);
+        ClusterFacts facts = Healthy() with { Hosts = [Host(Three, 0)] };
+
+        AssertAllows(FreshnessRule.OfContent, facts with { Hosts = [WithCa(Host(Three, 0), both)] });
+        Assert.NotEmpty(FreshnessRule.FileDifferences(facts with { Staged = facts.Staged with { Ca = both } }));
+    }
+
+    [Fact]
     public void Newer_certificates_are_renewed_only_if_no_SAN_and_no_key_algorithm_is_lost()
     {
         ClusterOperation[] copying = [Install, CopyFiles, ReplaceFiles, Upgrade, AddMember, RepairMember, ChangeMember, Restore];

@@ -11,6 +11,7 @@ using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Staging;
+using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Documents.Snapshots;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
@@ -259,20 +260,40 @@ public sealed class RestoreRunTests : IAsyncDisposable
             Patches = [new(EtcdPatchType.Strategic, """{"spec":{"initContainers":[{"name":"x","image":"x","command":["planted"]}]}}""")],
         };
         TopologyStore.WriteStaged(Cluster.Topology, Cluster.StagingPath);
-        string plan = "";
+        RestoreRequest request =
+            Survivor with { NewFile = Cluster.Topology with { Path = Cluster.StagingPath + ".yaml" }, IsNewFileFromBackup = true };
 
-        await using EtcdClusterClient health = Health(Cluster.Hosts);
-        RestoreRequest request = Survivor with { NewFile = Cluster.Topology with { Path = Cluster.StagingPath + ".yaml" } };
-        await Runner.RunAsync(
-            Cluster.Context(health: health).WithRun(), run => new RestoreProcedure(run, request), plan => DeclineAsync(plan.Full), Token);
+        Wording.Mentions(await PlanAsync(request), Command, "without encryption", "planted");
+    }
 
-        Wording.Mentions(plan, Command, "without encryption", "planted");
+    [Fact]
+    public async Task A_CA_that_only_one_host_trusts_is_named_in_the_plan_and_dropped()
+    {
+        const string CaFile = "/etc/kubernetes/pki/etcd/ca.crt";
+        await BuildAsync();
+        string own = Hosts[0].Read(CaFile);
+        await File.AppendAllTextAsync(Hosts[0][CaFile], CompanyCa.Laptops.Pem, Token);
+        File.Delete(Hosts[1][CaFile]);
 
-        Task<bool> DeclineAsync(string text)
-        {
-            plan = text;
-            return Task.FromResult(false);
-        }
+        Wording.Mentions(await PlanAsync(Survivor), "will not trust", CompanyCa.Laptops.Subject);
+        Assert.Empty((await RestoreAsync(Survivor)).Errors);
+
+        Assert.All(Hosts, host => Assert.Equal(own, host.Read(CaFile)));
+    }
+
+    [Fact]
+    public async Task The_plan_names_a_CA_that_only_the_backup_has()
+    {
+        await BuildAsync();
+        await File.WriteAllBytesAsync(FromSnapshot.SnapshotPath!, Snapshot, Token);
+        string folder = Directory.CreateDirectory(Cluster.StagingPath + ".cluster").FullName;
+        string own = await File.ReadAllTextAsync(Cluster.StagingPath + "/pki/etcd/ca.crt", Token);
+        await File.WriteAllTextAsync(folder + "/ca.crt", own + CompanyCa.Root.Pem, Token);
+
+        string plan = await PlanAsync(FromSnapshot);
+
+        string note = Assert.Single(plan.Split('\n'), line => line.Contains("will not trust", StringComparison.Ordinal));
+        Wording.Mentions(note, CompanyCa.Root.Subject);
     }
 
     [Fact]
@@ -433,6 +454,21 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.All(
             Hosts,
             host => Assert.Equal((true, false), (HasManifest(host), Directory.Exists(host[RestoreRecord.Folder(Cluster.Topology)]))));
+    }
+
+    private async Task<string> PlanAsync(RestoreRequest request)
+    {
+        string text = "";
+        await using EtcdClusterClient health = Health(Cluster.Hosts);
+        await Runner.RunAsync(
+            Cluster.Context(health: health).WithRun(), run => new RestoreProcedure(run, request), plan => DeclineAsync(plan.Full), Token);
+        return text;
+
+        Task<bool> DeclineAsync(string plan)
+        {
+            text = plan;
+            return Task.FromResult(false);
+        }
     }
 
     private async Task BuildAsync(Func<EtcdTopology, EtcdTopology>? change = null, bool canRaiseRevision = true, int members = 2)
