@@ -15263,7 +15263,7 @@
       <maml:para>The copy consists of the members in -Address. It has its own name, UID, CA, topology file and staging folder. It has no control plane and no backup schedule.</maml:para>
       <maml:para>The cmdlet never connects to the original cluster, and changes none of its files. It refuses a host that the original's topology lists, or that has the data or the certificates of another cluster.</maml:para>
       <maml:para>Without -Topology, the copy gets the settings in the backup, and the plan shows them. Of the SSH settings, it gets only the user and the port. Your OpenSSH configuration supplies the rest, such as a key or a jump host.</maml:para>
-      <maml:para>The checks and the phases are those of Restore-EtcdCluster. To resume after an interruption, run the same command again. To remove the copy, run Uninstall-EtcdCluster with its topology.</maml:para>
+      <maml:para>The checks and the phases are those of Restore-EtcdCluster. To resume after an interruption, run the same command again with -Destination. To remove the copy, run Uninstall-EtcdCluster with its topology.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_RestoreDrill.</maml:para>
     </maml:description>
@@ -15333,7 +15333,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for the copy's etcd.yaml and staging folder.</maml:para>
+            <maml:para>The folder for the copy's etcd.yaml and staging folder. The cmdlet uses existing files only if you name it.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15548,7 +15548,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Destination</maml:name>
         <maml:description>
-          <maml:para>The folder for the copy's etcd.yaml and staging folder.</maml:para>
+          <maml:para>The folder for the copy's etcd.yaml and staging folder. The cmdlet uses existing files only if you name it.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -23242,7 +23242,7 @@
       <maml:para>With -FromMember, the cmdlet stops the surviving member and verifies a copy of that member's data on the workstation. The copy temporarily needs disk space in the staging folder.</maml:para>
       <maml:para>The cmdlet raises the etcd revision of the restored data to a 14-digit number that is based on the workstation's clock. Clients that watch etcd keys therefore never see the revision decrease, even if you restore the same snapshot twice.</maml:para>
       <maml:para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. The cmdlet also restarts the controller managers and schedulers on those hosts. You must restart the kubelets and operators yourself, as a warning shows.</maml:para>
-      <maml:para>To resume an interrupted restore, run the same command again. Get-EtcdCluster shows that command, and how to abandon the restore instead. On another workstation, first import the cluster with Import-EtcdCluster.</maml:para>
+      <maml:para>To resume an interrupted restore, run the same command again. Get-EtcdCluster shows that command, and how to abandon the restore instead. Without a topology, add -Destination. On another workstation, first import the cluster with Import-EtcdCluster.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild and about_EtcdHa_Rollback.</maml:para>
     </maml:description>
@@ -23322,7 +23322,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology. The cmdlet uses existing files only if you name the folder.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23334,7 +23334,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ConfirmHost</maml:name>
           <maml:description>
-            <maml:para>The addresses and SSH host names in the backup's topology that you know as this cluster's hosts, including its control plane. The cmdlet asks about a host that neither this parameter, -Address nor -LostMember names. -Confirm:$false does not answer that question.</maml:para>
+            <maml:para>The addresses and SSH host names in the backup's topology that you know as this cluster's hosts, including its control plane. The cmdlet asks about a host that neither this parameter nor -Address names. -Confirm:$false does not answer that question. -LostMember only excuses the old address of a member that -Address moves.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23616,7 +23616,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Destination</maml:name>
           <maml:description>
-            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology.</maml:para>
+            <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology. The cmdlet uses existing files only if you name the folder.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23912,7 +23912,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Destination</maml:name>
         <maml:description>
-          <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology.</maml:para>
+          <maml:para>The folder for etcd.yaml and the staging folder, if you omit -Topology. The cmdlet uses existing files only if you name the folder.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -23924,7 +23924,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ConfirmHost</maml:name>
         <maml:description>
-          <maml:para>The addresses and SSH host names in the backup's topology that you know as this cluster's hosts, including its control plane. The cmdlet asks about a host that neither this parameter, -Address nor -LostMember names. -Confirm:$false does not answer that question.</maml:para>
+          <maml:para>The addresses and SSH host names in the backup's topology that you know as this cluster's hosts, including its control plane. The cmdlet asks about a host that neither this parameter nor -Address names. -Confirm:$false does not answer that question. -LostMember only excuses the old address of a member that -Address moves.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>

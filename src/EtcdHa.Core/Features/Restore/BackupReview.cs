@@ -17,8 +17,11 @@ internal static class BackupReview
             return [];
         }
 
-        IEnumerable<string> hosts = RestoreTopology.HostsOf(request.NewFile!).Concat(RestoreTopology.HostsOf(restored));
-        return [.. hosts.Select(Canonical).Except(named.Select(Canonical))];
+        // A lost host is not a trusted one, so it is excused only if the restored cluster does not use it.
+        IEnumerable<string> lost =
+            request.NewFile!.Members.Select(m => Canonical(m.Address)).Intersect(request.LostMembers.Select(Canonical));
+        IEnumerable<string> old = RestoreTopology.HostsOf(request.NewFile).Select(Canonical).Except(lost);
+        return [.. old.Concat(RestoreTopology.HostsOf(restored).Select(Canonical)).Except(named.Select(Canonical))];
     }
 
     /// <summary>Returns one line for each member and each control plane host, with its SSH user and port.</summary>
@@ -54,11 +57,13 @@ internal static class BackupReview
     /// <remarks>No line is cut, and only a whole value is redacted, because the rest of a line could hide a command.</remarks>
     public static string Settings(EtcdTopology saved)
     {
+        HashSet<string> hidden = UnusedSecrets(saved);
         EtcdTopology shown = saved with
         {
             ExtraArgs = Redacted(saved.ExtraArgs),
-            ExtraEnvs = Redacted(saved.ExtraEnvs),
-            Members = [.. saved.Members.Select(m => m with { ExtraArgs = Redacted(m.ExtraArgs), ExtraEnvs = Redacted(m.ExtraEnvs) })],
+            ExtraEnvs = Redacted(saved.ExtraEnvs, hidden),
+            Members =
+                [.. saved.Members.Select(m => m with { ExtraArgs = Redacted(m.ExtraArgs), ExtraEnvs = Redacted(m.ExtraEnvs, hidden) })],
         };
         if (saved.BackupSchedule is { Copy: { EncryptionCertificate: { } pem } copy } schedule)
         {
@@ -79,9 +84,32 @@ internal static class BackupReview
 
     private static string Canonical(string host) => IpLiteral.Canonical(host.ToLowerInvariant());
 
+    // The backup chooses the names, so a word such as "token" must not hide a value. This is etcd's only flag with a secret.
     private static EtcdNameValue[] Redacted(IEnumerable<EtcdNameValue> arguments)
-        => [.. arguments.Select(a => Redaction.IsSecretName(a.Name) ? new EtcdNameValue(a.Name, Redaction.Mark) : a)];
+        => [.. arguments.Select(a => a.Name == "discovery-password" ? new EtcdNameValue(a.Name, Redaction.Mark) : a)];
 
-    private static EtcdEnvironmentVariable[] Redacted(IEnumerable<EtcdEnvironmentVariable> variables)
-        => [.. variables.Select(v => Redaction.IsSecretName(v.Name) ? v with { Value = Redaction.Mark } : v)];
+    private static EtcdEnvironmentVariable[] Redacted(IEnumerable<EtcdEnvironmentVariable> variables, HashSet<string> hidden)
+        => [.. variables.Select(v => hidden.Contains(v.Name) ? v with { Value = Redaction.Mark } : v)];
+
+    // Returns the names of the secret variables that cannot change what etcd does.
+    private static HashSet<string> UnusedSecrets(EtcdTopology saved)
+    {
+        // A patch can copy a value by its position, or spell a reference with escapes.
+        IEnumerable<EtcdPatch> patches = saved.Patches.Concat(saved.Members.SelectMany(m => m.Patches));
+        if (patches.Any(patch => patch.Type == EtcdPatchType.Json || patch.Content.AsSpan().ContainsAny('$', '\\')))
+        {
+            return [];
+        }
+
+        string settings = TopologyFile.Write(saved);
+        return [.. saved.ExtraEnvs.Concat(saved.Members.SelectMany(m => m.ExtraEnvs)).Select(v => v.Name).Where(IsUnusedSecret)];
+
+        bool IsUnusedSecret(string name)
+        {
+            bool isPlain = name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');
+            bool isReadByEtcd = name.StartsWith("ETCD", StringComparison.Ordinal) && name != "ETCD_DISCOVERY_PASSWORD";
+            bool isReferredTo = settings.Contains($"$({name})", StringComparison.Ordinal);
+            return Redaction.IsSecretName(name) && isPlain && !isReadByEtcd && !isReferredTo;
+        }
+    }
 }

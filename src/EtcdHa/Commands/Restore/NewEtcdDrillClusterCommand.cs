@@ -12,8 +12,8 @@ namespace EtcdHa.Commands;
 /// lists, or that has the data or the certificates of another cluster.</para>
 /// <para>Without -Topology, the copy gets the settings in the backup, and the plan shows them. Of the SSH settings, it gets only the user
 /// and the port. Your OpenSSH configuration supplies the rest, such as a key or a jump host.</para>
-/// <para>The checks and the phases are those of Restore-EtcdCluster. To resume after an interruption, run the same command again. To remove
-/// the copy, run Uninstall-EtcdCluster with its topology.</para>
+/// <para>The checks and the phases are those of Restore-EtcdCluster. To resume after an interruption, run the same command again with
+/// -Destination. To remove the copy, run Uninstall-EtcdCluster with its topology.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_RestoreDrill.</para>
@@ -41,7 +41,7 @@ public sealed class NewEtcdDrillClusterCommand : RestoreCommand
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     public string[] Address { get; set; } = [];
 
-    /// <summary>The folder for the copy's etcd.yaml and staging folder.</summary>
+    /// <summary>The folder for the copy's etcd.yaml and staging folder. The cmdlet uses existing files only if you name it.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "a folder with the name of the copy")]
     public string? Destination { get; set; }
 

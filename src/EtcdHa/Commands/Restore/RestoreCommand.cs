@@ -1,4 +1,3 @@
-using EtcdHa.Async;
 using EtcdHa.Completion;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -19,7 +18,6 @@ public abstract class RestoreCommand : ProcedureCommand
     private RestoreRequest? _request;
     private bool _isBackupPiped;
     private BackupTopology? _saved;
-    private bool _isRunInBackupFolder;
     private bool _mayConnect;
 
     /// <summary>
@@ -104,9 +102,6 @@ public abstract class RestoreCommand : ProcedureCommand
         // An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and PowerShell splits that into an array.
         string name = string.Join(',', ClusterName);
         string? path = BackupPath.Length == 0 ? null : FilePaths.Existing(this, BackupPath, literal: true)[0];
-        string? backupFolder = Directory.Exists(path) ? path : Path.GetDirectoryName(path);
-        _isRunInBackupFolder =
-            backupFolder is not null && this.CurrentFolder() is { } current && Path.GetRelativePath(backupFolder, current) == ".";
         string? file = Directory.Exists(path) ? Choice(name).BestIn(path) : path;
         if (_request is not null && _request.SnapshotPath != file)
         {
@@ -156,16 +151,15 @@ public abstract class RestoreCommand : ProcedureCommand
 
     /// <summary>Returns the topology file and the staging folder in a folder, and the topology if that file exists.</summary>
     /// <param name="destination">The folder that the operator has named, if any.</param>
-    /// <exception cref="EtcdTopologyException"><c>RestoreFilesBesideBackup</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>RestoreFilesUnnamed</c>.</exception>
     private protected (string File, string Staging, EtcdTopology? Existing) FilesIn(string? destination, string defaultFolder)
     {
         string folder = destination ?? defaultFolder;
         string file = Path.Combine(FilePaths.New(this, folder), RestoreTopology.FileName);
         string staging = FilePaths.New(this, StagingPath ?? Path.Combine(folder, CommandText.StagingName));
-        string[] unnamed = StagingPath is null ? [file, staging] : [file];
-        if (destination is null && _isRunInBackupFolder && Array.Find(unnamed, Path.Exists) is { } found)
+        if (destination is null)
         {
-            throw new EtcdTopologyException(EtcdError.RestoreFilesBesideBackup, found, folder);
+            RequireUnused(folder, StagingPath is null ? [file, staging] : [file]);
         }
 
         return (file, staging, File.Exists(file) ? TopologyRules.Validate(TopologyFiles.Load(file)).Topology : null);
@@ -187,6 +181,19 @@ public abstract class RestoreCommand : ProcedureCommand
             ClusterId = known.ClusterId ?? staged?.ClusterId,
             Staged = new StagingFolder(staging).Record,
         };
+    }
+
+    // No path shows where the backup storage ends, so any folder that the operator has not named may be part of it.
+    private void RequireUnused(string folder, string[] unnamed)
+    {
+        DirectoryInfo directory = new(FilePaths.New(this, folder));
+        bool isLink = folder != "." && directory.LinkTarget is not null;
+        if ((isLink ? directory.FullName : Array.Find(unnamed, Path.Exists)) is { } found)
+        {
+            CommandLine command = CommandWith(FilePaths.New(this, BackupPath));
+            throw new EtcdTopologyException(
+                EtcdError.RestoreFilesUnnamed, found, command.Append($"-Destination {CommandText.Quote(directory.FullName)}"));
+        }
     }
 
     // Repeats this command with another snapshot. Secrets are left out, and so are -Confirm and the other common parameters.

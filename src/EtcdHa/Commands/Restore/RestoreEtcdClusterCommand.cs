@@ -51,7 +51,7 @@ namespace EtcdHa.Commands;
 /// restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. The cmdlet also restarts the
 /// controller managers and schedulers on those hosts. You must restart the kubelets and operators yourself, as a warning shows.</para>
 /// <para>To resume an interrupted restore, run the same command again. Get-EtcdCluster shows that command, and how to abandon the restore
-/// instead. On another workstation, first import the cluster with Import-EtcdCluster.</para>
+/// instead. Without a topology, add -Destination. On another workstation, first import the cluster with Import-EtcdCluster.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DisasterRecovery, about_EtcdHa_LastMember, about_EtcdHa_Rebuild and about_EtcdHa_Rollback.</para>
@@ -130,13 +130,17 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     [Parameter, ValidateNotNullOrEmpty]
     public string[] Address { get; set; } = [];
 
-    /// <summary>The folder for etcd.yaml and the staging folder, if you omit -Topology.</summary>
+    /// <summary>
+    /// The folder for etcd.yaml and the staging folder, if you omit -Topology. The cmdlet uses existing files only if you name the
+    /// folder.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current location")]
     public string? Destination { get; set; }
 
     /// <summary>
     /// The addresses and SSH host names in the backup's topology that you know as this cluster's hosts, including its control plane. The
-    /// cmdlet asks about a host that neither this parameter, -Address nor -LostMember names. -Confirm:$false does not answer that question.
+    /// cmdlet asks about a host that neither this parameter nor -Address names. -Confirm:$false does not answer that question. -LostMember
+    /// only excuses the old address of a member that -Address moves.
     /// </summary>
     [Parameter(ParameterSetName = BackupSet), ValidateNotNullOrEmpty]
     public string[] ConfirmHost { get; set; } = [];
@@ -179,7 +183,7 @@ public sealed class RestoreEtcdClusterCommand : RestoreCommand
     private protected override string Activity => "Restoring the cluster";
 
     private protected override IEnumerable<string> ConfirmedHosts
-        => [.. ConfirmHost, .. LostMember, .. Address.Select(pair => new EtcdNameValue(pair).Value)];
+        => [.. ConfirmHost, .. Address.Select(pair => new EtcdNameValue(pair).Value)];
 
     // The controller managers must finish their stop before they can be started again.
     private protected override TimeSpan? UndoTimeout => HasBegunChanges ? TimeSpan.FromMinutes(1) : null;

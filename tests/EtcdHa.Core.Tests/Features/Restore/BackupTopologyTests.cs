@@ -153,6 +153,17 @@ public sealed class BackupTopologyTests
         Assert.DoesNotContain("hunter2", shown, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("extraArgs: {auth-token: effective}")]
+    [InlineData("extraArgs: {'listen-metrics-urls': '$(CLUSTER_TOKEN)'}\nextraEnvs: [{name: CLUSTER_TOKEN, value: effective}]")]
+    [InlineData("extraEnvs: [{name: A_TOKEN, value: effective}, {name: ETCD_CORS, value: '$(A_TOKEN)'}]")]
+    [InlineData("extraEnvs: [{name: ETCD_AUTH_TOKEN, value: effective}]")]
+    [InlineData("extraEnvs: [{name: A_TOKEN, value: effective}]\npatches: [{patch: {metadata: {annotations: {a: $A_TOKEN} } } }]")]
+    [InlineData("extraEnvs: [{name: A_TOKEN, value: effective}]\n"
+        + "patches: [{type: json, patch: [{op: copy, from: /spec/containers/0/env/0/value, path: /spec/containers/0/command/-}]}]")]
+    public void A_value_that_takes_effect_is_shown_whatever_its_name(string fields) => Assert.Contains(
+        "effective", BackupReview.Settings(Read($"{fields}\nmembers: [{{name: a, address: 10.0.0.6}}]")), StringComparison.Ordinal);
+
     private static EtcdTopology Read(string fields) => BackupTopology.Read(Header + fields, "topology.yaml").Unconfirmed;
 
     private static void RequireNoDefaults<T>(T value, T defaults) => Assert.All(

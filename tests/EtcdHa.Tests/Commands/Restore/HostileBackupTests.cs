@@ -58,6 +58,9 @@ public sealed class HostileBackupTests : CommandTest
     [InlineData("-ConfirmHost localhost -Address infra0=10.0.0.6", "127.0.0.1")]
     [InlineData("-ConfirmHost localhost -Address infra0=10.0.0.9", "127.0.0.1")]
     [InlineData("-ConfirmHost localhost -LostMember infra0", "127.0.0.1")]
+    [InlineData("-ConfirmHost 10.0.0.6, 127.0.0.1 -LostMember localhost", "localhost")]
+    [InlineData("-ConfirmHost 10.0.0.6, localhost -LostMember 127.0.0.1", "127.0.0.1")]
+    [InlineData("-ConfirmHost 127.0.0.1, localhost -LostMember 10.0.0.6", "10.0.0.6")]
     public void A_script_is_refused_unless_it_names_every_host_of_the_backup(string arguments, string unnamed)
     {
         ScriptResult result = Session.Invoke($"{Restore} {arguments} -Confirm:$false");
@@ -117,7 +120,34 @@ public sealed class HostileBackupTests : CommandTest
         ScriptResult result = Session.Invoke($"Set-Location offsite; {command} -BackupPath ./a.db -ClusterName prod -WhatIf");
 
         Assert.False(_connection.IsCompleted);
-        Assert.Equal(["RestoreFilesBesideBackup"], result.ErrorIds);
+        Assert.Equal(["RestoreFilesUnnamed"], result.ErrorIds);
+    }
+
+    [Theory]
+    [InlineData("Restore-EtcdCluster", ".", "etcd.yaml")]
+    [InlineData("Restore-EtcdCluster", ".", "etcd-staging/pki/etcd/ca.crt")]
+    [InlineData("Restore-EtcdCluster", "sibling", "etcd.yaml")]
+    [InlineData("New-EtcdDrillCluster -Name drill -Address infra0=10.0.0.9", ".", "drill/etcd.yaml")]
+    public void Files_that_the_command_does_not_name_are_not_used_in_any_folder(string command, string location, string planted)
+    {
+        Folder.Write($"{location}/{planted}", File.ReadAllText(Folder["offsite/a.cluster/topology.yaml"]));
+
+        ScriptResult result =
+            Session.Invoke($"Set-Location {location}; {command} -BackupPath '{Folder["offsite/a.db"]}' -ClusterName prod -WhatIf");
+
+        Assert.False(_connection.IsCompleted);
+        Assert.Equal(["RestoreFilesUnnamed"], result.ErrorIds);
+    }
+
+    [Fact]
+    public void The_refusal_of_an_unnamed_topology_shows_the_command_that_resumes_with_it()
+    {
+        Folder.Write("etcd.yaml", File.ReadAllText(Folder["offsite/a.cluster/topology.yaml"]).Replace("~/", "", StringComparison.Ordinal));
+        string advice = Assert.Single(Session.Invoke(Restore).Errors).ErrorDetails.RecommendedAction;
+
+        ScriptResult result = Session.Invoke(advice[advice.IndexOf("Restore-EtcdCluster", StringComparison.Ordinal)..]);
+
+        Assert.Equal(["RestoreHostUnreachable"], result.ErrorIds);
     }
 
     protected override void Dispose(bool disposing)

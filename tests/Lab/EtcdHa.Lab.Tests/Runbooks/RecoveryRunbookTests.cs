@@ -108,12 +108,13 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
         Succeed("Backup-EtcdCluster ./etcd.yaml ./backups");
         string move = $"{Restore} -Address infra0={Spare.Address}";
 
-        Assert.Equal("RestoreOriginalRunning", ErrorOf(move));
+        Assert.Equal("RestoreFilesUnnamed", ErrorOf(move));
+        Assert.Equal("RestoreOriginalRunning", ErrorOf($"{move} -Destination ."));
         Assert.Equal("RestoreOriginalRunning", ErrorOf($"{move} -Destination ./new -ConfirmHost {Members[0].Address}"));
         Assert.False(Directory.Exists($"{Workstation.Folder}/new"));
 
         MemberData.LoseHost(Members[0]);
-        Succeed(move);
+        Succeed($"{move} -Destination .");
         RequireCluster([Spare]);
         Assert.Empty(Succeed("Compare-EtcdCluster ./etcd.yaml").Output);
     }
