@@ -46,7 +46,7 @@ internal static class AccessFindings
             HostLocked, Info, null,
             $"the hosts are locked by {RunText.Describe(holder)}",
             Proposals.Manual("Wait until that command has finished. The locks of a command that was killed expire within a minute."),
-            Unlock(facts).If(EtcdActionCondition.ProblemPersists, "the command is no longer running and its locks remain"));
+            Unlock(facts).If(Questions.LocksRemain));
 
     private static Proposal Unlock(ClusterFacts facts)
     {

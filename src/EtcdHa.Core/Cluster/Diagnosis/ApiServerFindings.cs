@@ -74,11 +74,10 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         }
 
         Proposal delete = Proposals.Manual(Deletion(facts.Topology, facts.View.Endpoint!, objects.Unreadable)).Discarding(
-            $"{string.Join(", ", objects.Unreadable)}, unless you have an older backup or the manifests", DataIsUnwanted,
-            "the API server has all its earlier encryption keys");
+            $"{string.Join(", ", objects.Unreadable)}, unless you have an older backup or the manifests", Questions.HasEarlierKeys);
         Proposal check = Proposals.Manual("So many unreadable values usually have another cause than damage. Compare the API server's "
             + "encryption keys and its version with those that wrote them.");
-        Proposal[] steps = objects.HasMany ? [check, delete.If(ProblemPersists, "other objects of that type are readable")] : [delete];
+        Proposal[] steps = objects.HasMany ? [check, delete.If(Questions.OthersAreReadable)] : [delete];
         yield return new(ObjectsUnreadable, Critical, host.Host, objects.Problem!, steps) { IsCause = true };
     }
 
@@ -112,7 +111,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             const string NoLease = "Kubernetes has used this etcd, but no API server has written its lease in the last 15 seconds";
             yield return new(
                 CheckFailed, NotChecked, null, unlisted.Count > 0 ? $"{NoLease}. {claim}" : NoLease, list,
-                Proposals.Manual("Write 'controlPlane: []' in the topology file.").If(ClusterIsUnused, "this cluster is only a copy"));
+                Proposals.Manual("Write 'controlPlane: []' in the topology file.").If(Questions.ClusterIsCopy));
         }
         else if (unlisted.Count > 0)
         {
@@ -126,17 +125,17 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         {
             var host = new Placeholder("control plane host");
             return Proposals.AddControlPlane("List your control plane hosts, so that EtcdHa checks them.", host)
-                .If(ControlPlaneIsOfThisCluster, "Kubernetes should use this etcd");
+                .If(Questions.KubernetesShouldUseCluster);
         }
 
         if (addresses.Count == 1)
         {
             return Proposals.AddControlPlane("List it, so that EtcdHa logs in there and checks it.", addresses[0])
-                .If(ControlPlaneIsOfThisCluster, $"{addresses[0]} is your control plane host");
+                .If(Questions.IsControlPlaneHost.About(addresses[0]));
         }
 
         return Proposals.AddControlPlane("List them, so that EtcdHa logs in there and checks them.", addresses)
-            .If(ControlPlaneIsOfThisCluster, $"each of {string.Join(", ", addresses)} is a control plane host of yours");
+            .If(Questions.AreControlPlaneHosts.About(string.Join(", ", addresses)));
     }
 
     private IEnumerable<Finding> OfHost()
@@ -236,7 +235,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         return new(
             ApiServerEndpointsWrong, Warning, host.Host, evidence,
             Proposals.Manual($"Remove {host.Host} from controlPlane in the topology file.")
-                .If(ChangedElsewhere, "the other etcd has the current data"),
+                .If(Questions.OtherEtcdIsCurrent),
             Redirect());
     }
 
@@ -281,7 +280,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         return new(
             ApiServerEndpointsWrong, Severity, host.Host,
             $"the API server does not work: --etcd-servers has no member, and {Endpoints} does not lead to this cluster ({result})",
-            Redirect(), Proposals.Manual("Repair the load balancer.").If(ChangedElsewhere, "that is a load balancer for this etcd"))
+            Redirect(), Proposals.Manual("Repair the load balancer.").If(Questions.EndpointIsLoadBalancer))
         {
             IsCause = true,
         };
@@ -336,11 +335,11 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     private Finding OfForbidden() => new(
         ApiServerNotReady, Severity, host.Host, $"the API server answers, but admin.conf has no permissions: {Answers.Problem}",
-        Restart().If(PresentDataIsWanted, "etcd's data was replaced while the API server ran"),
+        Restart().If(Questions.DataWasReplaced),
         Starting(ShellSteps.Step(
             "On the host of kubeadm init, create it again:",
             $"kubectl --kubeconfig {KubeadmNode.Folder}/super-admin.conf create clusterrolebinding kubeadm:cluster-admins "
-                + "--clusterrole cluster-admin --group kubeadm:cluster-admins")).If(ChangeIsUnwanted, "its role binding is missing"));
+                + "--clusterrole cluster-admin --group kubeadm:cluster-admins")).If(Questions.RoleBindingIsMissing));
 
     private Finding OfIntactPath()
     {
@@ -377,8 +376,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         if (Answers.Works == true || Answers.Endpoints.Any(endpoint => endpoint.IsOfCluster == false))
         {
             step = step.Discarding(
-                $"access to all objects that only the etcd at {Endpoints} has", DataIsUnwanted,
-                $"the data of this cluster ({facts.PresentData}) is the one that Kubernetes needs");
+                $"access to all objects that only the etcd at {Endpoints} has", Questions.KubernetesNeedsThisData.About(facts.PresentData));
         }
 
         return Proposals.IfControlPlane(host, AfterData(step));
@@ -390,7 +388,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     private Proposal ReadLog() => Proposals.Manual(ShellSteps.Step(
         $"On {host.Host}, read the logs of the API server and the kubelet:",
         ShellSteps.Shell("tail -n 20 /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log || :"),
-        "journalctl -u kubelet -n 20 --no-pager")).As(EtcdActionKind.Inspect).If(ProblemPersists, "the API server still does not work");
+        "journalctl -u kubelet -n 20 --no-pager")).As(EtcdActionKind.Inspect).If(Questions.ApiServerStaysDown);
 
     private Proposal Starting(Message task) => AfterData(Proposals.Manual(task));
 

@@ -98,7 +98,7 @@ internal static class CauseFindings
         {
             AddressMissing when host is not null => OfAddress(facts, cause, host),
             PortBlocked => [Proposals.Manual(byHand.Description + "\netcd can take a minute to connect again.", member)],
-            PortInUse when cause.Commands.Count > 0 => [byHand.If(ChangeIsUnwanted, "that program is not needed")],
+            PortInUse when cause.Commands.Count > 0 => [byHand.If(Questions.ProgramIsUnwanted)],
 
             KubeletDown or CgroupDriverMismatch when cause.Commands.Count == 0 && isDedicated
                 => facts.FirstAllowed(configure, byHand),
@@ -141,7 +141,7 @@ internal static class CauseFindings
             ShellSteps.Step($"On {cause.Member}, first keep etcd from starting with its present data:", disable)
                 + ShellSteps.Step(cause.Remedy, commands),
             cause.Member);
-        return cause.Id == PortInUse ? step.If(ChangeIsUnwanted, "that program is not needed") : step;
+        return cause.Id == PortInUse ? step.If(Questions.ProgramIsUnwanted) : step;
     }
 
     private static IEnumerable<Proposal> OfAddress(ClusterFacts facts, HostCause cause, HostFacts host)
@@ -155,7 +155,7 @@ internal static class CauseFindings
         // The host has been changed already, and only the topology or etcd's member list has the old address.
         if (host.Etcd.IsRunning && MemberUrl.Parse(host.Etcd.Settings?["listen-peer-urls"] ?? "")?.Host == cause.NewAddress)
         {
-            return [facts.Commands.Refresh(), change.If(ProblemPersists, "the refresh keeps the old address")];
+            return [facts.Commands.Refresh(), change.If(Questions.RefreshKeepsOldAddress)];
         }
 
         Proposal giveBack = Proposals.Manual(
@@ -164,8 +164,8 @@ internal static class CauseFindings
             member);
         return
         [
-            giveBack.If(ChangeIsUnwanted, $"{member.Address} is still free"),
-            change.If(ChangedElsewhere, "the host keeps its new address"),
+            giveBack.If(Questions.AddressIsFree.About(member.Address)),
+            change.If(Questions.HostKeepsNewAddress),
         ];
     }
 }

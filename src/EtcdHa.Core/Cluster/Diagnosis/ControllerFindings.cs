@@ -54,8 +54,8 @@ internal static class ControllerFindings
         return new Finding(
             ObjectRestoreUnfinished, stopped.Length > 0 ? Critical : Warning, null, evidence,
             resume.When(record is not null)
-                .If(RestoreIsWanted, "you or a colleague started the restore of objects, and it is no longer running"),
-            abandon.If(ChangeIsUnwanted, "you cannot resume, or do not need the objects"));
+                .If(Questions.ObjectRestoreWasInterrupted),
+            abandon.If(Questions.ObjectsAreUnwanted));
     }
 
     // An abandoned restore can leave its record on the members' hosts, so that record counts only if the control plane is unknown.

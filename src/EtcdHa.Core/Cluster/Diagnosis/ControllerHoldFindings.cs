@@ -30,9 +30,9 @@ internal static class ControllerHoldFindings
             ShellSteps.Shell($"{ShellSteps.Kubectl} get pv -o name | xargs -r {ShellSteps.Kubectl} patch "
                 + "-p \"spec: {persistentVolumeReclaimPolicy: Retain}\"")));
         Proposal fill = Proposals.Manual("Bring back the missing claims, owners and other objects with Compare-EtcdSnapshot and "
-            + "Restore-EtcdObject. That does not start the controllers.").If(OlderBackupExists, "you have an older backup");
+            + "Restore-EtcdObject. That does not start the controllers.").If(Questions.OlderBackupExists);
         Proposal stop = Proposals.Manual(ShellSteps.Step($"On {Names(free)}, stop them too:", ShellSteps.Shell(Pods.ManualStop)))
-            .If(ChangeIsUnwanted, "you have not ended the hold there").When(free.Length > 0);
+            .If(Questions.HoldWasNotEnded).When(free.Length > 0);
         Proposal[] protecting = [retain.When(host.Objects?.VolumesAtRisk != 0), fill];
         string? outage = facts.HasQuorum && !UnfinishedRule.IsRestoring(facts) ? null : "etcd must serve the restored data first";
         Proposal end = End(facts, held) with { Blocker = outage ?? WhyNotYet(facts, host) };
@@ -65,8 +65,7 @@ internal static class ControllerHoldFindings
 
         end = end with { Sequel = "Then restart the kubelet on every worker node, and the Pods of operators. They cache the old data." };
         return end.Discarding(
-            "the objects whose owners are missing, and those in namespaces that were being deleted", ObjectsAreReviewed,
-            "all volumes are retained, and you have reviewed the objects that the restore names as at risk, also with -Rollback -WhatIf");
+            "the objects whose owners are missing, and those in namespaces that were being deleted", Questions.ObjectsAreReviewed);
     }
 
     private static EtcdMember[] Recording(ClusterFacts facts)

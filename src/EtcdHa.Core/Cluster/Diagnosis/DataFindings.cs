@@ -109,7 +109,7 @@ internal static class DataFindings
                 facts.Commands.Restore("", new([]) { Survivor = RequestArguments.ChosenMember }, replacesRunning: true)
                     .After("Restore the cluster from the data of that member.")
                     .Discarding(
-                        "data that only the other members have", EtcdActionCondition.DataIsUnwanted, "you know which member is correct"));
+                        "data that only the other members have", Questions.CorrectMemberIsKnown));
         }
     }
 
@@ -118,7 +118,7 @@ internal static class DataFindings
         Proposals commands = facts.Commands;
         string[] alarms = [.. facts.Health.SelectMany(h => h.Alarms).Distinct()];
         Proposal raiseQuota = commands.Apply($"Raise {EtcdQuota.Flag} in {commands.Settings}, unless you can delete unneeded keys.");
-        Proposal raiseQuotaNext = raiseQuota.If(EtcdActionCondition.ProblemPersists, "the database stays too large");
+        Proposal raiseQuotaNext = raiseQuota.If(Questions.DatabaseStaysLarge);
         Proposal listUsage = Proposals.ListUsage(facts.BackupFolder).When(!facts.View.IsCorrupt);
         foreach (string alarm in alarms)
         {
@@ -144,7 +144,7 @@ internal static class DataFindings
                 "NOSPACE" =>
                 [
                     recover,
-                    recoverAll.If(EtcdActionCondition.ProblemPersists, "the database stays too large"), raiseQuotaNext, listUsage,
+                    recoverAll.If(Questions.DatabaseStaysLarge), raiseQuotaNext, listUsage,
                 ],
                 "CORRUPT" when isConsistent => [clear],
                 _ => [(clear with { Description = "Clear the alarm." }).Blocked("the members are not known to have the same data")],

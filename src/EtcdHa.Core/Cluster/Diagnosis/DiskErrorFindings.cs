@@ -60,7 +60,7 @@ internal static class DiskErrorFindings
             Proposals.Manual(readLog + stop + Check(failure.FileSystem), member) with { Sequel = start },
             Proposals.Manual(
                 $"Replace the disk of {member} while etcd is stopped, or turn the host off. Get-EtcdCluster then shows the next steps.",
-                member).If(CauseRemains, Proposals.CauseRemains),
+                member).If(Questions.CauseRemains),
         ];
     }
 
@@ -72,7 +72,7 @@ internal static class DiskErrorFindings
             Sequel = "Get-EtcdCluster then shows how to check the file system.",
         };
         Proposal withOutage = stop.AllowingQuorumLoss().After("Take a backup with Backup-EtcdCluster.");
-        return facts.FirstAllowed(stop, withOutage.If(OutageIsAcceptable, "an outage is acceptable"));
+        return facts.FirstAllowed(stop, withOutage.If(Questions.OutageIsAcceptable));
     }
 
     // "mount -o remount,rw" succeeds after an ext4 error, and changes nothing. For XFS and Btrfs, fsck does nothing.

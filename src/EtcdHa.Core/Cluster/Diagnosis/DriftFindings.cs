@@ -74,9 +74,9 @@ internal static class DriftFindings
         [
             Proposals.FindCause(host.Member),
             facts.Commands.OnCluster("Upgrade the other members too.", "Update-EtcdCluster", ClusterOperation.Upgrade)
-                .With("EtcdVersion", $"{host.Version}").If(EtcdActionCondition.ChangedElsewhere, $"{host.Member} was upgraded on purpose"),
+                .With("EtcdVersion", $"{host.Version}").If(Questions.MemberWasUpgraded.About(host.Member)),
             Proposals.Manual($"Set the image in {MemberSteps.ManifestPath} on {host.Member} to {image}.", host.Member)
-                .If(EtcdActionCondition.ChangeIsUnwanted, "the change is not wanted"),
+                .If(Questions.ChangeIsUnwanted),
         ];
     }
 
@@ -96,7 +96,7 @@ internal static class DriftFindings
                 string evidence = "the backup schedule differs from the topology and from other hosts"
                     + (own.Copy is { } copy && copy != desired?.Copy ? $". It copies the backups {TopologyGrants.Describe(copy)}" : "");
                 Proposal overwrite = Overwrite(facts, host.Member, own).When(usual.Value == desired || !usual.IsMajority)
-                    .If(EtcdActionCondition.ChangeIsUnwanted, $"the schedule of {host.Member} is not wanted");
+                    .If(Questions.ScheduleIsUnwanted.About(host.Member));
                 yield return new Finding(HostsDiffer, Warning, host.Member.Name, evidence, Proposals.FindCause(host.Member), overwrite);
             }
         }
@@ -155,7 +155,7 @@ internal static class DriftFindings
     // Only the operator knows whether the topology or the hosts are correct.
     private static Proposal[] Reconcile(ClusterFacts facts)
     {
-        Proposal refresh = facts.Commands.Refresh().If(EtcdActionCondition.ChangedElsewhere, "the hosts were changed on purpose");
+        Proposal refresh = facts.Commands.Refresh().If(Questions.HostsWereChanged);
         Proposal install = Install(facts);
 
         // A refresh would overwrite an edit that has not been applied yet.

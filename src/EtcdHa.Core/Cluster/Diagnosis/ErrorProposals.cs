@@ -15,14 +15,14 @@ internal static class ErrorProposals
         (MemberStopped, EtcdMember member) => commands => commands.Start(member),
         (MemberAddressUnreachable, EtcdMember member) => commands
             => (commands.Repair(member, Proposals.NewHost) with { Description = $"Add {member} again at its new address." })
-                .If(EtcdActionCondition.HostIsGone, "the old address is gone"),
+                .If(Questions.OldAddressIsGone),
         (MemberIdInTopology, EtcdMember member)
-            => commands => commands.Remove(member).If(EtcdActionCondition.MemberIsUnwanted, "the member is not needed"),
+            => commands => commands.Remove(member).If(Questions.MemberIsUnwanted),
         (DataDirectoryReplaced, EtcdMember member) => commands => commands.Stop(member),
         (MemberFilesInvalid or KubeadmConfigMissing, EtcdMember member) => _ => Proposals.OnMembers(
             $"Copy the files of {member}.", "Copy-EtcdMemberFiles", new(ClusterOperation.CopyFiles, [member])),
         (HostCaMismatch, EtcdMember member)
-            => _ => Proposals.ReplaceCa(member).If(EtcdActionCondition.DataIsUnwanted, "no cluster uses the host's CA"),
+            => _ => Proposals.ReplaceCa(member).If(Questions.HostCaIsUnused),
         (ManifestNotEditable, EtcdMember member) => commands => commands.InstallManifest(member),
         (DefragmentationTooSlow or DefragmentationFailed, _)
             => commands => commands.Defragment("Stop each member while it is defragmented.", isOffline: true),

@@ -31,7 +31,7 @@ internal static class FindingMerge
     // A membership change takes one member at a time.
     private static object KeyOf(Proposal step)
         => step is { Members: [var member], Request: not MembershipRequest, DataLoss: "", Arguments: [] }
-        ? (step.Cmdlet, step.Helps, step.Blocker, string.Concat(step.Clauses), Naming(step.Description, member, "*"))
+        ? (step.Cmdlet, step.Helps, step.Blocker, string.Concat(step.Conditions.Select(StepText.Of)), Naming(step.Description, member, "*"))
         : step;
 
     private static Proposal Merge(IEnumerable<Proposal> same)

@@ -21,7 +21,7 @@ internal static class FollowUps
         => commands.OnCluster("Apply the topology to the hosts.", "Install-EtcdCluster", ClusterOperation.Install);
 
     public static Proposal DiscardManifestEdits(Proposals commands) => ApplyTopology(commands)
-        .If(EtcdActionCondition.ChangeIsUnwanted, "the differences in the manifest are unwanted");
+        .If(Questions.ManifestEditsAreUnwanted);
 
     public static Proposal PlaceCaKey(Proposals commands)
         => commands.Apply("If another member should have the CA key, set caKeyHost in the topology.");

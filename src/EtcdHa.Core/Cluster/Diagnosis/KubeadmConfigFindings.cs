@@ -98,8 +98,8 @@ internal static class KubeadmConfigFindings
             };
             yield return new(
                 KubeadmConfigDiffers, Warning, member.Name, evidence,
-                share.If(EtcdActionCondition.ChangedElsewhere, $"{member} should be a control plane node too"),
-                separate.If(EtcdActionCondition.ChangeIsUnwanted, $"{member} should run only etcd"))
+                share.If(Questions.ShouldBeControlPlane.About(member)),
+                separate.If(Questions.ShouldRunOnlyEtcd.About(member)))
             {
                 IsCause = true,
             };

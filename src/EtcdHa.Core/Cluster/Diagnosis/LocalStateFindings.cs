@@ -22,7 +22,7 @@ internal static class LocalStateFindings
             // Only a DNS name can lead a refresh to a member's new host.
             IEnumerable<Proposal> edits = facts.Topology.Members.Where(facts.AnswersFromOtherHost).Select(member => Proposals.Manual(
                 $"In the topology, set the address and the SSH target of {member} to the host that runs it.", member)
-                .If(EtcdActionCondition.ProblemPersists, "the refresh does not find that host"));
+                .If(Questions.RefreshMissesHost));
             yield return new Finding(LocalStateStale, Warning, null, Evidence(identity), edits.Prepend(facts.Commands.Refresh()))
             {
                 Hold = facts.Successor is { Answers: true }
@@ -38,14 +38,14 @@ internal static class LocalStateFindings
                 LocalStateStale, Warning, null, "the topology may be out of date: its hosts have no etcd data, as after a migration",
                 Proposals.Manual(
                         "In a new folder, run:" + new CommandLine("Import-EtcdCluster <new host> | Export-EtcdTopology ./etcd.yaml"))
-                    .If(EtcdActionCondition.ChangedElsewhere, "Move-EtcdCluster has moved the cluster to new hosts"));
+                    .If(Questions.ClusterWasMigrated));
         }
         else if (Unconfirmed(facts) is { } found)
         {
             yield return new Finding(
                 LocalStateStale, Warning, null, $"the hosts have the topology's member names, but run the cluster {found.Name}",
                 (facts.Commands.Refresh() with { Helps = true }).With(Proposals.SourceCluster, found.Name)
-                    .If(EtcdActionCondition.ChangedElsewhere, "this cluster was restored by hand"));
+                    .If(Questions.RestoredByHand));
         }
         else if (facts.Staged.Ca is null && facts.Members.Any())
         {
@@ -81,7 +81,7 @@ internal static class LocalStateFindings
                 $"it is unknown whether the cluster has a member at {addresses}. The hosts' configuration names it, but the topology does "
                     + "not, and no etcd answers there",
                 facts.Commands.Refresh().Noting("The refresh logs in to that host.")
-                    .If(EtcdActionCondition.OtherMemberExists, $"{addresses} may still be a host of this cluster"));
+                    .If(Questions.MayStillBeHost.About(addresses)));
         }
     }
 

@@ -46,8 +46,7 @@ internal static class ManifestFindings
         if (facts.IsHealthy(member))
         {
             correct = correct.Discarding(
-                "the data in the container, unless you first run Backup-EtcdCluster", EtcdActionCondition.DataIsUnwanted,
-                $"{directory} has the data that you want");
+                "the data in the container, unless you first run Backup-EtcdCluster", Questions.DirectoryHasWantedData.About(directory));
         }
 
         return new(

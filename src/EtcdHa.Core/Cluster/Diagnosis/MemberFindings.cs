@@ -126,7 +126,7 @@ internal static class MemberFindings
                 MemberNotJoined, status.Reason,
                 [
                     .. FinishInstallation(facts, member),
-                    .. Replace(facts, member, Proposals.NewHost).Select(p => p.If(HostIsGone, $"{member} needs another host")),
+                    .. Replace(facts, member, Proposals.NewHost).Select(p => p.If(Questions.MemberNeedsOtherHost.About(member))),
                 ]),
             EtcdMemberState.CatchingUp or EtcdMemberState.NotStarted or EtcdMemberState.StartFailed => Report(
                 MemberNotJoined, status.Reason,
@@ -230,7 +230,7 @@ internal static class MemberFindings
             : Proposals.Reconnect(member);
         foreach (Proposal replace in Replace(facts, member, Proposals.NewHost))
         {
-            yield return replace.If(HostIsGone, $"the host of {member} is gone permanently");
+            yield return replace.If(Questions.AreGone([member]));
         }
     }
 
@@ -252,13 +252,13 @@ internal static class MemberFindings
         return
         [
             start,
-            Proposals.Restart(member).When(hangs).If(ProblemPersists, $"{member} still does not respond"),
+            Proposals.Restart(member).When(hangs).If(Questions.MemberStaysSilent.About(member)),
             .. IfDamaged(facts, member),
         ];
     }
 
     private static IEnumerable<Proposal> IfDamaged(ClusterFacts facts, EtcdMember member)
-        => Replace(facts, member, null).Select(p => p.If(ProblemPersists, $"{member} stays unhealthy because its data is damaged"));
+        => Replace(facts, member, null).Select(p => p.If(Questions.MemberStaysUnhealthy.About(member)));
 
     // The finding about the quorum knows no units, so this step is also offered without a quorum.
     private static Proposal StartUnit(ClusterFacts facts, EtcdMember member) => Proposals.Manual(
@@ -372,7 +372,7 @@ internal static class MemberFindings
     }
 
     private static Proposal Unwanted(ClusterFacts facts, EtcdMember member)
-        => facts.Commands.Remove(member).If(MemberIsUnwanted, "the member is no longer needed");
+        => facts.Commands.Remove(member).If(Questions.MemberIsUnwanted);
 
     // A member that was removed with Remove-EtcdMember has no data left, so the topology is probably out of date. A member that still has
     // its data was removed with etcdctl, or by --force-new-cluster.
@@ -402,7 +402,7 @@ internal static class MemberFindings
         if (mayHaveOnlyCopy)
         {
             add = Proposals.DiscardingDataOf(add, member);
-            remove = remove.Discarding(add.DataLoss, MemberIsUnwanted, "the member is no longer needed");
+            remove = remove.Discarding(add.DataLoss, Questions.MemberIsUnwanted);
         }
 
         // A cluster of one cannot confirm a guess. After a refresh, the status would advise an import from the member that it has dropped.
@@ -410,7 +410,7 @@ internal static class MemberFindings
             ? facts.Commands.ConfirmMemberList()
             : facts.Commands.AcceptRunningMembers();
         return state == EtcdMemberState.Removed && facts.IsAllowed(add) ? [add, remove]
-            : [refresh, add.If(ChangeIsUnwanted, $"{member} should be a member")];
+            : [refresh, add.If(Questions.ShouldBeMember.About(member))];
     }
 
     private static IEnumerable<Finding> NotInTopology(ClusterFacts facts) =>
@@ -421,7 +421,7 @@ internal static class MemberFindings
         select entry.HasStarted
             ? new Finding(
                 MemberNotInTopology, Warning, entry.Name, $"the cluster has this member at {urls}, but the topology does not",
-                facts.Commands.Refresh(), remove.If(MemberIsUnwanted, "the member is not needed"))
+                facts.Commands.Refresh(), remove.If(Questions.MemberIsUnwanted))
             : new Finding(
                 MemberNotInTopology, Warning, entry.Name,
                 $"the member was added at {urls}, has never started, and is not in the topology. {PeerPortOf(facts, entry)}",
@@ -438,7 +438,7 @@ internal static class MemberFindings
         {
             Sequel = "Then run Get-EtcdCluster again, to see why the member does not start.",
         };
-        return refresh.When(address is not null).If(OtherMemberExists, $"{address} is a host of yours that has tried to join");
+        return refresh.When(address is not null).If(Questions.HostHasTriedToJoin.About(address));
     }
 
     private static Proposal AfterFailedJoin(ClusterFacts facts, Proposal remove) => HostKind.Of(facts.Topology) == HostKind.KubernetesNode

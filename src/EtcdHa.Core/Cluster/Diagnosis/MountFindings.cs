@@ -31,7 +31,7 @@ internal static class MountFindings
             : "etcd has the current data elsewhere, which a mount would hide";
         Proposal giveUp = Proposals.Manual(
             $"Mount a new disk, or remove the entry from {sources} if it is obsolete. Get-EtcdCluster then shows the next steps.", members)
-            .If(CauseRemains, Proposals.CauseRemains);
+            .If(Questions.CauseRemains);
         yield return new(
             EtcdFindingId.MemberDataUnavailable, EtcdFindingSeverity.Critical, null,
             $"the data disk is not mounted at {points}, although {sources} has it. {meaning}",
@@ -56,7 +56,7 @@ internal static class MountFindings
         HostFacts[] serving = [.. hosts.Where(host => facts.IsHealthy(host.Member))];
         return facts.HasQuorum && !facts.MayHaveLostData && serving.Length > facts.Quorum.FaultTolerance
             ? OneAtATime(facts, serving).Select(facts.Commands.IfPresentDataIsWanted)
-                .Prepend(next.If(EarlierDataIsWanted, facts.Commands.DataIsWrong))
+                .Prepend(next.If(Questions.PresentDataIsWrong.About(facts.PresentData)))
             : [next];
     }
 
@@ -68,12 +68,12 @@ internal static class MountFindings
         stop = facts.Topology.Members.Count >= 3
             ? stop with { Sequel = "Then run Get-EtcdCluster again. Move one member at a time back to its disk." }
             : stop.AllowingQuorumLoss().After("Take a backup, which you must restore when the disk is mounted.")
-                .If(OutageIsAcceptable, "an outage is acceptable");
+                .If(Questions.OutageIsAcceptable);
         return
         [
             stop,
             Proposals.Manual($"Remove the entry from {hosts[0].Etcd.MissingMount!.Source} on {Proposals.Names(members)}.", members)
-                .If(ChangedElsewhere, "the disk is no longer meant for etcd"),
+                .If(Questions.DiskIsObsolete),
         ];
     }
 

@@ -71,7 +71,7 @@ internal static class Planner
         return
         [
             .. guarded.Select((step, index) => BestAlternative(guarded, index) is { Blocker: not null }
-                ? step.If(ProblemPersists, RestoreAdvice.NewerIsUnusable)
+                ? step.If(Questions.NewerCopyIsUnusable)
                 : step),
         ];
     }
@@ -81,7 +81,7 @@ internal static class Planner
     {
         Proposal step = steps[index];
         return steps.Take(step.Kind == EtcdActionKind.Restore ? index : 0)
-            .FirstOrDefault(other => other.Kind == EtcdActionKind.Restore && other.Clauses.Order().SequenceEqual(step.Clauses.Order()));
+            .FirstOrDefault(other => other.Kind == EtcdActionKind.Restore && other.Conditions.ToHashSet().SetEquals(step.Conditions));
     }
 
     private static Proposal WithQuestions(ClusterFacts facts, Proposal step)
@@ -92,7 +92,7 @@ internal static class Planner
         }
 
         // While the cluster lacks data, any member may have the last copy of that data.
-        return step is { Kind: EtcdActionKind.Repair or EtcdActionKind.Remove, Condition: None, Members: [var member] }
+        return step is { Kind: EtcdActionKind.Repair or EtcdActionKind.Remove, Conditions: [], Members: [var member] }
             && facts.HostOf(member)?.ClusterId is not null && facts.Break is not null
             ? Proposals.DiscardingDataOf(step, member)
             : step;
@@ -116,7 +116,7 @@ internal static class Planner
             step = successor.Answers
                 ? step.Blocked(
                     "a restore has replaced this cluster, and the restored cluster answers. The old members would form a second one")
-                : step.If(RestoredClusterIsUnwanted, successor.Unwanted);
+                : step.If(Questions.RestoreWasRehearsal.About(successor.Timeline.ClusterId));
         }
 
         if (step.Kind == EtcdActionKind.Reconnect && facts.Break is not null)
@@ -131,9 +131,9 @@ internal static class Planner
 
     private static bool RestsOnTimeout(ClusterFacts facts, Proposal step)
     {
-        bool givesUpHosts = step.Condition.HasFlag(HostIsGone) && facts.SlowHosts.Count > 0;
+        bool givesUpHosts = step.Answers.HasFlag(HostIsGone) && facts.SlowHosts.Count > 0;
         bool treatsSlowHostAsBroken = step.Members.Any(facts.SlowHosts.Contains)
-            && (step.Condition & (HostCanReturn | ProblemPersists)) != 0;
+            && (step.Answers & (HostCanReturn | ProblemPersists)) != 0;
         return facts.ShouldWaitLonger && (step.Kind == EtcdActionKind.Restore || givesUpHosts || treatsSlowHostAsBroken);
     }
 
@@ -162,7 +162,7 @@ internal static class Planner
         return symptom with
         {
             CausedBy = causes.First(cause => symptom.Members.Count == 0 || cause.Stops.Intersect(symptom.Members).Any()).Id,
-            Steps = [.. steps.Select(step => HelpsOtherHosts(step) ? step : step.If(CauseRemains, Proposals.CauseRemains))],
+            Steps = [.. steps.Select(step => HelpsOtherHosts(step) ? step : step.If(Questions.CauseRemains))],
         };
 
         bool IsPointless(Proposal step) => step.Kind is EtcdActionKind.Start or EtcdActionKind.Inspect
@@ -205,7 +205,7 @@ internal static class Planner
             }
 
             bool hasBetter = BestAlternative(steps, index) is not null;
-            return hasBetter || (step.Condition & (ProblemPersists | CauseRemains)) != 0 ? EtcdActionTiming.Later : EtcdActionTiming.Now;
+            return hasBetter || (step.Answers & (ProblemPersists | CauseRemains)) != 0 ? EtcdActionTiming.Later : EtcdActionTiming.Now;
         }
     }
 }

@@ -21,7 +21,10 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
     /// <summary>The rest of the procedure that this step begins.</summary>
     public Message Sequel { get; init; } = Message.Empty;
 
-    public EtcdActionCondition Condition { get; private init; }
+    /// <summary>The most general one comes first.</summary>
+    public IReadOnlyList<Condition> Conditions { get; init; } = [];
+
+    public EtcdActionCondition Answers => Conditions.Aggregate(EtcdActionCondition.None, (all, one) => all | one.Question.Answer);
 
     public IReadOnlyList<EtcdMember> Members { get; init; } = [];
 
@@ -48,9 +51,6 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
     /// <summary>The data that is given up. Only <see cref="Discarding"/> sets it, so such a proposal always has a condition.</summary>
     public string DataLoss { get; private init; } = "";
 
-    /// <summary>The conditions in words, with the most general one first.</summary>
-    public IReadOnlyList<string> Clauses { get; private init; } = [];
-
     private IEnumerable<(string Name, object Value)> AllArguments
         => [.. RequestArguments.Targets(Request, namesMembers: Members.Count > 0), .. Arguments, .. RequestArguments.Options(Request)];
 
@@ -71,30 +71,17 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
     public Proposal After(Message task) => this with { Description = task, NeedsPreparation = true };
 
     /// <summary>Returns a copy that applies only if the operator confirms a condition.</summary>
-    /// <param name="clause">The condition in words, such as "the host is gone permanently"; null if the description implies it.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The condition is <see cref="EtcdActionCondition.None"/>.</exception>
-    public Proposal If(EtcdActionCondition condition, string? clause)
-    {
-        if (condition == EtcdActionCondition.None)
-        {
-            throw new ArgumentOutOfRangeException(nameof(condition));
-        }
-
-        return this with
-        {
-            Condition = Condition | condition,
-            Clauses = clause is null ? Clauses : [.. Clauses.Prepend(clause).Distinct()],
-        };
-    }
+    public Proposal If(Condition condition)
+        => Conditions.Contains(condition) ? this : this with { Conditions = [condition, .. Conditions] };
 
     /// <summary>
     /// Returns a copy that gives up data. The condition asks what EtcdHa cannot observe, and what the operator can answer.
     /// </summary>
     /// <param name="data">The words after "You lose".</param>
-    public Proposal Discarding(string data, EtcdActionCondition condition, string clause) => If(condition, clause) with { DataLoss = data };
+    public Proposal Discarding(string data, Condition condition) => If(condition) with { DataLoss = data };
 
     /// <summary>Returns a copy that prepares another step, and therefore has that step's conditions.</summary>
-    public Proposal Preparing(Proposal step) => this with { Condition = step.Condition, Clauses = step.Clauses, Members = step.Members };
+    public Proposal Preparing(Proposal step) => this with { Conditions = step.Conditions, Members = step.Members };
 
     /// <summary>Returns a copy whose description ends with a sentence about a side effect.</summary>
     public Proposal Noting(Message sentence) => this with { Description = Description + " " + sentence };
@@ -108,10 +95,10 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
         string stagingPath = facts.Staged.Path;
         EtcdAction action = new()
         {
-            Condition = Condition,
+            Condition = Answers,
             Kind = Kind,
             Timing = timing,
-            Clauses = Clauses,
+            Clauses = [.. Conditions.Select(StepText.Of).OfType<string>()],
             Task = Description,
             Sequel = Sequel,
             Members = [.. Members.Select(m => m.Name)],

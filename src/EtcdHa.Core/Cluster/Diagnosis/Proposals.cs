@@ -13,7 +13,6 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal sealed class Proposals(ClusterFacts facts)
 {
     public const string ImportCmdlet = "Import-EtcdCluster";
-    public const string CauseRemains = "the cause cannot be fixed";
 
     public const string LongerTimeout = "run Get-EtcdCluster with a longer -Timeout";
     public const string SourceCluster = "SourceCluster";
@@ -30,8 +29,6 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Where the operator edits etcd's flags.</summary>
     public string Settings => Topology.ManagedBy == EtcdManager.EtcdHa ? "the topology" : "etcd's settings";
-
-    public string DataIsWrong => $"the data that the cluster serves now ({facts.PresentData}) is wrong";
 
     private bool HasCa => facts.Staged.Ca is not null;
 
@@ -51,7 +48,7 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public static Proposal Reconnect(params IReadOnlyList<EtcdMember> members)
         => Manual($"Start {HostsOf(members)}, or fix the network or the SSH login.", members)
-            .As(EtcdActionKind.Reconnect).If(EtcdActionCondition.HostCanReturn, null);
+            .As(EtcdActionKind.Reconnect).If(Questions.HostCanReturn);
 
     /// <summary>For members whose etcd runs, but can be reached neither directly nor through SSH.</summary>
     public static Proposal OpenRoute(EtcdTopology topology, params IReadOnlyList<EtcdMember> members) => Manual(
@@ -69,11 +66,10 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Makes a repair or a removal a question, because the member may have data that no other member has.</summary>
     public static Proposal DiscardingDataOf(Proposal replacement, EtcdMember member) => replacement.Discarding(
-        $"data that only {member} has; it is renamed, not deleted", EtcdActionCondition.DataIsUnwanted,
-        $"the data of {member} is not needed");
+        $"data that only {member} has; it is renamed, not deleted", Questions.MemberDataIsUnwanted.About(member));
 
     public Proposal IfPresentDataIsWanted(Proposal proposal)
-        => proposal.If(EtcdActionCondition.PresentDataIsWanted, $"the data that the cluster serves now ({facts.PresentData}) is correct");
+        => proposal.If(Questions.PresentDataIsCorrect.About(facts.PresentData));
 
     public Proposal Refresh()
     {
@@ -144,15 +140,13 @@ internal sealed class Proposals(ClusterFacts facts)
         : Refresh();
 
     /// <summary>Adds the condition for the hosts that a step would leave out because they do not answer.</summary>
-    public Proposal IfHostsAreGone(Proposal step) => facts.Unreachable.ToArray() is [_, ..] hosts && !step.Clauses.Contains(Gone(hosts))
-        ? step.If(EtcdActionCondition.HostIsGone, Gone(hosts))
-        : step;
+    public Proposal IfHostsAreGone(Proposal step) => facts.Unreachable.Any() ? step.If(Questions.AreGone([.. facts.Unreachable])) : step;
 
     public Proposal IfOtherMember(Proposal proposal)
-        => proposal.If(EtcdActionCondition.OtherMemberExists, $"the cluster has other nodes besides {Names(Topology.Members)}");
+        => proposal.If(Questions.OtherNodesExist.About(Names(Topology.Members)));
 
     public Proposal IfNoOtherMember(Proposal proposal)
-        => proposal.If(EtcdActionCondition.NoOtherMemberExists, $"no node besides {Names(Topology.Members)} is left");
+        => proposal.If(Questions.NoOtherNodeIsLeft.About(Names(Topology.Members)));
 
     /// <summary>Returns a command that works on all members.</summary>
     public Proposal OnCluster(string description, string cmdlet, ClusterOperation operation)
@@ -215,7 +209,7 @@ internal sealed class Proposals(ClusterFacts facts)
         => AddControlPlane("Add its host to controlPlane in the topology.", $"{host.Member!.SshTargetOrDefault()}");
 
     public static Proposal IfControlPlane(ControlPlaneCheck host, Proposal step)
-        => step.If(EtcdActionCondition.ControlPlaneIsOfThisCluster, $"the API server on {host.Host} should use this etcd");
+        => step.If(Questions.ApiServerShouldUseCluster.About(host.Host));
 
     /// <summary>Returns a command that acts on the listed control plane hosts, or first the command that lists the host.</summary>
     public Proposal OnControlPlane(ControlPlaneCheck host, Proposal step) => host.IsListed || Topology.ManagedBy != EtcdManager.EtcdHa
@@ -242,14 +236,14 @@ internal sealed class Proposals(ClusterFacts facts)
         .With("EtcdVersion", $"{EtcdImage.VersionIn(EtcdImage.For(Topology))}");
 
     public Proposal RollBackUpgrade() => OnCluster("Roll back instead.", "Update-EtcdCluster", Upgrade).With("Undo", true)
-        .If(EtcdActionCondition.ChangeIsUnwanted, "you want to keep the previous version");
+        .If(Questions.PreviousVersionIsWanted);
 
     public Proposal Start(params IReadOnlyList<EtcdMember> members)
     {
         Proposal start = OnMembers(
             $"Start etcd on {Names(members)} with the existing data.", "Start-EtcdMember", new StartRequest(members));
         return members.Any(m => facts.HostOf(m)?.Etcd.Stopped is not null)
-            ? start.If(EtcdActionCondition.MaintenanceIsFinished, "the maintenance is finished")
+            ? start.If(Questions.MaintenanceIsFinished)
             : start;
     }
 
@@ -305,7 +299,7 @@ internal sealed class Proposals(ClusterFacts facts)
         Proposal disable = OnCluster(Description, "Install-EtcdCluster", Install).With("DisableBootstrap", true);
         return Topology.Members.Count > 2
             ? disable
-            : disable.AllowingQuorumLoss().If(EtcdActionCondition.OutageIsAcceptable, "a short outage is acceptable");
+            : disable.AllowingQuorumLoss().If(Questions.OutageIsAcceptable);
     }
 
     /// <summary>Returns the command that installs the manifests of members that have their data. Running members restart.</summary>
@@ -409,7 +403,7 @@ internal sealed class Proposals(ClusterFacts facts)
 
         if (gone.Length > 0)
         {
-            restore = restore.If(EtcdActionCondition.HostIsGone, $"no member of this cluster is left at {string.Join(", ", gone)}");
+            restore = restore.If(Questions.NoMemberIsLeftAt.About(string.Join(", ", gone)));
         }
 
         return FinishingUpgrade(request.ConfirmsMemberList ? IfNoOtherMember(restore) : restore);
@@ -419,8 +413,7 @@ internal sealed class Proposals(ClusterFacts facts)
     public Proposal RollBackTo(EtcdMember survivor)
         => Restore($"Restore the cluster from the data of {survivor}.", new([]) { Survivor = survivor.Name }, replacesRunning: true)
             .Discarding(
-                "data that only the other members have; it is renamed, not deleted", EtcdActionCondition.DataIsUnwanted,
-                $"{survivor} has the correct data, and the data of the other members is not needed");
+                "data that only the other members have; it is renamed, not deleted", Questions.MemberHasCorrectData.About(survivor));
 
     /// <summary>Returns a snapshot with the switches without which a restore refuses it.</summary>
     public RestoreRequest SourceOf(SavedSnapshot saved) => new([])
@@ -438,7 +431,7 @@ internal sealed class Proposals(ClusterFacts facts)
         RestoreRequest source = new([]) { SnapshotPath = snapshotPath, SourceCluster = sourceCluster, MayKeepRevision = mayKeepRevision };
         return Restore("Undo the rollback.", source, replacesRunning: true)
             .Discarding(
-                "writes made since the rollback", EtcdActionCondition.ChangeIsUnwanted, "you need the data from before the rollback")
+                "writes made since the rollback", Questions.DataBeforeRollbackIsWanted)
             .When(Topology.Members.All(member => facts.CanChange(member) || lostMembers.Contains(member.Name)));
     }
 
@@ -452,8 +445,6 @@ internal sealed class Proposals(ClusterFacts facts)
         };
         return facts.BackupFolder is { } folder ? keep.With("BackupPath", folder) : keep;
     }
-
-    private static string Gone(EtcdMember[] members) => $"{HostsOf(members)} {(members.Length == 1 ? "is" : "are")} gone permanently";
 
     private bool CanRefreshFrom(HostFacts host)
     {

@@ -80,7 +80,7 @@ internal static class QuorumFindings
             yield return new Finding(
                 LeaderUnstable, Warning, null, "the members do not agree on the leader and the Raft term",
                 Proposals.Measure
-                    .If(EtcdActionCondition.ProblemPersists, "this is not a single election"));
+                    .If(Questions.ElectionsRepeat));
         }
     }
 
@@ -94,9 +94,8 @@ internal static class QuorumFindings
         }
 
         // A member whose Raft log is behind its database applies no entry. A restore from that database starts a new log.
-        const string Clause = "writes keep failing, although the disks and the network work";
         IEnumerable<Proposal> restore = facts.Copies.Where(copy => copy is { Kind: EtcdDataCopyKind.Member, Problem: null }).Take(1)
-            .Select(best => facts.Commands.RollBackTo(best.Host!).If(EtcdActionCondition.ProblemPersists, Clause));
+            .Select(best => facts.Commands.RollBackTo(best.Host!).If(Questions.WritesKeepFailing));
         yield return new(
             WritesTimeOut, Critical, null, "each member that answers reads times out on a request that is committed like a write",
             restore.Prepend(Proposals.Measure));
@@ -194,7 +193,7 @@ internal static class QuorumFindings
         Proposal[] restores = [.. files.Select(file => RestoreAdvice.Use(facts, file))];
         if (!seesAllHosts || restores.Length > 0)
         {
-            install = install.If(EtcdActionCondition.NotInstalled, "the cluster has never been installed");
+            install = install.If(Questions.NeverInstalled);
         }
 
         return new(NotInstalled, Critical, null, evidence, restores.Prepend(install));
@@ -271,7 +270,7 @@ internal static class QuorumFindings
             .. start.Any(facts.LeadsOn) ? [] : (Proposal[])[Investigate(facts, intact), .. EndHanging(facts, intact)],
             .. reconnect,
             .. RestoreAdvice.Of(facts).Where(p => p.Kind != EtcdActionKind.Refresh).Select(
-                p => p.If(EtcdActionCondition.ProblemPersists, RestoreAdvice.CannotRegainQuorum)),
+                p => p.If(Questions.QuorumCannotReturn)),
         ];
     }
 
@@ -283,8 +282,7 @@ internal static class QuorumFindings
             ? facts.Commands.SupplySettings(members[0])
             : Proposals.ReadLog(members) with { Description = "Read why etcd does not work." };
         return RestoreAdvice.Of(facts)
-            .Select(step => step.If(
-                EtcdActionCondition.ProblemPersists, $"you have checked that the data of {names} is lost, or is too little for a quorum"))
+            .Select(step => step.If(Questions.UninspectedDataIsLost.About(names)))
             .Prepend(inspect.Noting($"The data of {names} was not inspected, and may be intact."));
     }
 
@@ -327,7 +325,7 @@ internal static class QuorumFindings
         yield return Proposals.ReadLog(Down(h => !NeedsManifest(h) && IsCrashLooping(h)));
         yield return facts.Commands.InstallManifest(Down(NeedsManifest));
         yield return facts.Commands.Start([.. MustWait(facts, intact).Select(host => host.Member)])
-            .If(EtcdActionCondition.ProblemPersists, "the member with the newest data cannot run, and you can do without its last writes");
+            .If(Questions.NewestMemberCannotRun);
     }
 
     // A majority whose disks went back in time could elect a leader without the newest data. A minority needs that member's vote.
@@ -360,5 +358,5 @@ internal static class QuorumFindings
             && NextStartRule.Refusal(host.HostName, facts.Topology, host.Member, host.Etcd) is null
         let kill = ShellSteps.Step("Kill etcd on its host. The kubelet starts it again:", $"kill -KILL {host.Etcd.Own[0].Id}")
         select Proposals.Manual(kill, host.Member).As(EtcdActionKind.Start)
-            .If(EtcdActionCondition.ProblemPersists, $"{host.Member} still does not respond");
+            .If(Questions.MemberStaysSilent.About(host.Member));
 }

@@ -9,9 +9,6 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Finds the step that uses each copy of the data, and the copies that are worth restoring.</summary>
 internal static class RestoreAdvice
 {
-    public const string CannotRegainQuorum = "the members cannot regain the quorum";
-    public const string NewerIsUnusable = "the newer copy cannot be used";
-
     /// <summary>Returns the restores, with the best data first, after the steps that prepare them.</summary>
     public static IEnumerable<Proposal> Of(ClusterFacts facts)
     {
@@ -31,7 +28,7 @@ internal static class RestoreAdvice
         bool isLastResort = RestoreRule.HasIntactMajority(facts) && !facts.AwaitsUnlistedVoters
             && facts.OwnHosts.Count(host => host.VerifiedOwn(facts.Topology)?.Damage is null) >= facts.Majority;
         return steps.Select(facts.Commands.IfHostsAreGone).Prepend(PutManifestsBack(facts)).Where(step => step.Helps)
-            .Select(step => isLastResort && step.Kind == EtcdActionKind.Restore ? step.If(ProblemPersists, CannotRegainQuorum) : step);
+            .Select(step => isLastResort && step.Kind == EtcdActionKind.Restore ? step.If(Questions.QuorumCannotReturn) : step);
     }
 
     /// <summary>Returns a copy for the status, with the way to use it or the reason why not.</summary>
@@ -127,7 +124,7 @@ internal static class RestoreAdvice
             bool mayStartOnce = !facts.HasQuorum && StartVerdict.WhyUnsafe(facts, idle) is null
                 && idle.All(member => facts.HostOf(member) is { Etcd.Manifest: not null, Position: not null, Restore: null });
             Proposal withoutEtcd = Proposals.StartKubeletWithoutEtcd(idle);
-            return mayStartOnce ? withoutEtcd.If(ProblemPersists, "you do not want to start etcd first") : withoutEtcd;
+            return mayStartOnce ? withoutEtcd.If(Questions.StartIsUnwanted) : withoutEtcd;
         }
 
         if (facts.Staged.Ca is null && facts.IsBootstrapped)
@@ -158,7 +155,7 @@ internal static class RestoreAdvice
             [.. facts.Hosts.Where(h => h is { HasLeftControlPlane: true, OtherDatabases.Count: > 0 }).Select(h => h.Member)];
         string task = $"On {Proposals.Names(bare)}, move etcd's manifest to {MemberSteps.StoppedManifestPath}, and the other manifests "
             + $"back to {EtcdTopology.DefaultManifestDirectory}.";
-        return Proposals.Manual(task, bare).If(ChangeIsUnwanted, "the manifests were moved away by hand").When(bare.Length > 0);
+        return Proposals.Manual(task, bare).If(Questions.ManifestsWereMoved).When(bare.Length > 0);
     }
 
     private static Proposal OnNewHosts(ClusterFacts facts)
@@ -173,7 +170,7 @@ internal static class RestoreAdvice
             : Losing(facts, move.As(EtcdActionKind.Restore), "writes made since the backup");
         return LocalStateFindings.Unconfirmed(facts) is null
             ? step
-            : step.If(ProblemPersists, "the hosts run another cluster, and this one is gone");
+            : step.If(Questions.HostsRunOtherCluster);
     }
 
     private static IEnumerable<Proposal> Restores(ClusterFacts facts)
@@ -191,7 +188,7 @@ internal static class RestoreAdvice
         }
 
         // A salvage discards nothing. With an intact copy, it is still the last resort.
-        ILookup<bool, Proposal> salvages = SalvageAdvice.Of(facts).ToLookup(step => step.Condition.HasFlag(IntactCopyIsTooOld));
+        ILookup<bool, Proposal> salvages = SalvageAdvice.Of(facts).ToLookup(step => step.Answers.HasFlag(IntactCopyIsTooOld));
         foreach (Proposal salvage in salvages[false])
         {
             yield return salvage;
@@ -209,9 +206,9 @@ internal static class RestoreAdvice
 
             // etcd also panics on a valid database that is older than its write-ahead log. The restore verifies the database first.
             restore = copy.Integrity == EtcdDataCopyIntegrity.Damaged
-                ? restore.If(ProblemPersists, "no other data is recent enough")
+                ? restore.If(Questions.NoOtherDataIsRecent)
                 : restore;
-            yield return toFetch.Length > 0 ? restore.If(ProblemPersists, NewerIsUnusable) : restore;
+            yield return toFetch.Length > 0 ? restore.If(Questions.NewerCopyIsUnusable) : restore;
         }
 
         foreach (Proposal salvage in salvages[true])
@@ -308,32 +305,29 @@ internal static class RestoreAdvice
         if (copy.Relation == Relation.AfterBreak)
         {
             return restore.Discarding(
-                $"the data from before the break, and {writes}", PresentDataIsWanted,
-                "you need the data from after the cluster went back in time or started empty");
+                $"the data from before the break, and {writes}", Questions.DataAfterBreakIsWanted);
         }
 
         if (copy.Relation == Relation.Elsewhere)
         {
             return restore.Discarding(
-                $"{writes}, and what this cluster has written since that restore", RestoredClusterIsWanted,
-                $"the restore that created the cluster {copy.Known!.Timeline!.ClusterId} was a real recovery, and that cluster is gone");
+                $"{writes}, and what this cluster has written since that restore", Questions.RestoreWasRecovery.About(copy.Known!.Timeline!.ClusterId));
         }
 
         restore = facts.Break is null && facts.Copies.Any(other => other.Relation == Relation.AfterBreak && IsUseful(facts, other))
             ? restore.Discarding(
-                $"{writes}, and the data from after the break", EarlierDataIsWanted,
-                "you need the data from before the cluster went back in time or started empty")
+                $"{writes}, and the data from after the break", Questions.DataBeforeBreakIsWanted)
             : Losing(facts, restore, writes);
         if (copy is { Relation: Relation.Unknown, Snapshot: { } snapshot })
         {
             string members = string.Join(", ", snapshot.Content.Members.SelectMany(member => member.PeerUrls));
-            return restore.If(SnapshotIsOfThisCluster, copy.Owner == Ownership.Foreign
-                ? $"this cluster is meant to replace the cluster {snapshot.Identity.Name}, whose members were at {members}"
-                : $"the snapshot of the members at {members} is from this cluster, not from a copy");
+            return copy.Owner == Ownership.Foreign
+                ? restore.If(Questions.ClusterReplacesOther.About(snapshot.Identity.Name, members))
+                : restore.If(Questions.SnapshotIsOfThisCluster.About(members));
         }
 
         return facts.Successor is { } successor && copy.Known?.Timeline?.Includes(successor.Timeline) != true
-            ? restore.If(RestoredClusterIsUnwanted, successor.Unwanted)
+            ? restore.If(Questions.RestoreWasRehearsal.About(successor.Timeline.ClusterId))
             : restore;
     }
 
@@ -363,15 +357,14 @@ internal static class RestoreAdvice
         if (facts.IsSplit)
         {
             return restore.Discarding(
-                $"{writes}, and the data of all sides, which is renamed", DataIsUnwanted, "no side has the correct data");
+                $"{writes}, and the data of all sides, which is renamed", Questions.NoSideIsCorrect);
         }
 
         string kept = facts.Topology.ManagedBy == EtcdManager.Systemd ? "renamed" : "saved as a snapshot";
         return facts.HasQuorum
             ? restore.Discarding(
-                $"{writes}, and the data that the cluster serves now, which is {kept}", EarlierDataIsWanted,
-                facts.Commands.DataIsWrong)
-            : restore.Discarding(writes, NoNewerCopyExists, "you have no newer copy than those that the status lists");
+                $"{writes}, and the data that the cluster serves now, which is {kept}", Questions.PresentDataIsWrong.About(facts.PresentData))
+            : restore.Discarding(writes, Questions.NoNewerCopyExists);
     }
 
     private static Proposal OfUnknownSnapshot(ClusterFacts facts)

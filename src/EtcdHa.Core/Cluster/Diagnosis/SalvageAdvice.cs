@@ -39,7 +39,7 @@ internal static class SalvageAdvice
             Proposal step = RestoreAdvice.Use(facts, copy);
             yield return intact is null
                 ? step
-                : step.If(EtcdActionCondition.IntactCopyIsTooOld, $"{intact}{Age(facts, intact)} is too old");
+                : step.If(Questions.CopyIsTooOld.About(intact + Age(facts, intact)));
         }
 
         static bool IsDamagedFile(DataCopy copy) => copy is { Damaged: not null, Host: null };

@@ -1,8 +1,14 @@
+using System.Globalization;
+
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>Writes actions for an operator.</summary>
 internal static class StepText
 {
+    /// <summary>Returns the words after "If"; null for a condition that its step implies.</summary>
+    public static string? Of(Condition condition)
+        => condition.Question.Wording is { } wording ? string.Format(CultureInfo.InvariantCulture, wording, [.. condition.Subjects]) : null;
+
     /// <summary>Returns an action with its conditions, its loss, and its command or blocker.</summary>
     public static Message Of(EtcdAction action)
     {

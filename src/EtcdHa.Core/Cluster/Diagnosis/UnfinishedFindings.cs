@@ -10,8 +10,6 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Finds unfinished operations, and the commands that finish them. <see cref="UnfinishedRestore"/> does so for restores.</summary>
 internal static class UnfinishedFindings
 {
-    private const string Started = "you or a colleague started this change";
-
     public static IEnumerable<Finding> OfMemberChange(ClusterFacts facts)
     {
         // A record can be left over from a change that never began, or on a host that missed the end of the change. It counts only if the
@@ -53,9 +51,9 @@ internal static class UnfinishedFindings
         yield return new Finding(
             MigrationUnfinished, Warning, null, evidence,
             Move("Resume the migration, and keep the old members", "KeepOldMembers").When(keeps),
-            keeps ? finish.If(EtcdActionCondition.MaintenanceIsFinished, "you are ready to remove the old members") : finish,
+            keeps ? finish.If(Questions.OldMembersCanLeave) : finish,
             Move("Undo the migration", "Undo").When(hasAllOld)
-                .If(EtcdActionCondition.ChangeIsUnwanted, "you want to keep the old members"))
+                .If(Questions.OldMembersAreWanted))
         {
             Hold = facts.HasLeftOldMembers ? new("the migration must be finished first") : null,
         };
@@ -98,7 +96,7 @@ internal static class UnfinishedFindings
         bool isOnlyClaim = recorded is null && MostHosts.Say(
             facts.Health.Where(h => $"{EtcdImage.VersionOf(h.Version ?? "")}" == target), _ => true, facts.Topology.Members.Count)
             is { IsMajority: false };
-        finish = isOnlyClaim ? finish.If(EtcdActionCondition.ChangedElsewhere, Started) : IfStarted(facts, finish, recorded);
+        finish = isOnlyClaim ? finish.If(Questions.ChangeWasStarted) : IfStarted(facts, finish, recorded);
 
         // A downgrade to an earlier patch release is not recorded as one, because it needs no -Downgrade.
         bool goesBack = isDowngrade || EtcdImage.VersionOf(target) < versions.Max();
@@ -120,7 +118,7 @@ internal static class UnfinishedFindings
             Proposal undo = finish.With("Undo", true) with { Description = "Roll back instead." };
             yield return new Finding(
                 CaRotationUnfinished, Warning, null, "a CA rotation is unfinished",
-                finish, undo.If(EtcdActionCondition.ChangeIsUnwanted, "you want to keep the old CA"));
+                finish, undo.If(Questions.OldCaIsWanted));
         }
         else if (UnfinishedRule.RecordedRotation(facts) is { } recorded)
         {
@@ -139,7 +137,7 @@ internal static class UnfinishedFindings
     // A record supplies the addresses, names and versions in a command. Unless most hosts have it, it only raises a question.
     private static Proposal IfStarted(ClusterFacts facts, Proposal finish, OperationRecord? record)
         => record is not null && facts.DoubtAbout(record) is { } doubt
-            ? finish.If(EtcdActionCondition.ChangedElsewhere, $"{Started} (it is {doubt})")
+            ? finish.If(Questions.DoubtfulChangeWasStarted.About(doubt))
             : finish;
 
     private static Proposal? FinishMemberChange(ClusterFacts facts, MemberChangeRecord change)

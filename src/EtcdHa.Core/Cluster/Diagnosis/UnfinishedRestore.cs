@@ -15,8 +15,6 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <param name="marked">The hosts that have the record of a restore.</param>
 internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
 {
-    private const string CannotResume = "you cannot resume";
-    private const string Unwanted = "the restore is no longer wanted";
 
     private static readonly string StartControlPlane = ShellSteps.Shell(StoppedControlPlane.ForStackedRestore.ManualStart);
 
@@ -102,7 +100,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         if (IsRestoredServing)
         {
             IEnumerable<Proposal> finish = End("Finish the restore by hand, and then restart the Kubernetes components.", []);
-            steps.AddRange([.. resume, .. finish.Select(p => canResume ? p.If(ProblemPersists, CannotResume) : p)]);
+            steps.AddRange([.. resume, .. finish.Select(p => canResume ? p.If(Questions.CannotResume) : p)]);
             return steps;
         }
 
@@ -116,7 +114,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         // A restore that has changed nothing may have been given up long ago, so the source that loses the least comes before it.
         bool hasChangedCluster = HasStoppedCluster() || !CanAbandon;
         steps.AddRange(hasChangedCluster && canResume
-            ? [.. resume, .. Abandon(), .. Undo(), .. others.Select(p => p.If(ProblemPersists, CannotResume))]
+            ? [.. resume, .. Abandon(), .. Undo(), .. others.Select(p => p.If(Questions.CannotResume))]
             : [.. Abandon(), .. Undo(), .. others, .. resume]);
         return steps;
     }
@@ -132,7 +130,6 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
 
     private IEnumerable<Proposal> Resume()
     {
-        const string Clause = "the restore is still wanted";
         EtcdMember? survivor = Topology.Members.FirstOrDefault(member => member.Name == _record.SourceId);
         string? path = facts.Snapshots.FirstOrDefault(saved => saved.Content.Sha256 == _record.SourceId)?.Content.Path;
 
@@ -149,7 +146,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         if (OnlyMember is null && !Creates(Topology.Members))
         {
             Proposal again = Proposals.Manual($"Resume the restore from {source}: run the same command again, with the same -Address.");
-            return IsRestoredServing ? [] : [again.Discarding(loss, RestoreIsWanted, Clause)];
+            return IsRestoredServing ? [] : [again.Discarding(loss, Questions.RestoreIsWanted)];
         }
 
         Proposal resume = Command($"Resume the restore from {source}.", survivor, path);
@@ -164,7 +161,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
             return [];
         }
 
-        return [replacesData ? resume.Discarding(loss, RestoreIsWanted, Clause) : resume.If(RestoreIsWanted, Clause)];
+        return [replacesData ? resume.Discarding(loss, Questions.RestoreIsWanted) : resume.If(Questions.RestoreIsWanted)];
     }
 
     private Proposal Command(string description, EtcdMember? survivor, string? path)
@@ -193,7 +190,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
                 + $"|| [ -e {MemberSteps.StoppedManifestPath} ] || [ ! -e $last ] "
                 + $"|| [ -z \"$(find {string.Join(' ', logs)} -name \"*.wal\" 2>/dev/null)\" ] || mv $last {MemberSteps.ManifestPath}");
         return End("Abandon the restore, and keep the data from before it.", marked.Any(LacksManifest) ? [putBack] : [])
-            .Select(p => (CanAbandon ? p : p.Blocked("most members already have the restored data")).If(ChangeIsUnwanted, Unwanted));
+            .Select(p => (CanAbandon ? p : p.Blocked("most members already have the restored data")).If(Questions.RestoreIsUnwanted));
     }
 
     // Once most members have the restored data, only the snapshot that a rollback has saved brings back the earlier data.
@@ -209,7 +206,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
             ? facts.Commands.Restore(description, facts.Commands.SourceOf(found), replacesRunning: true)
             : Proposals.Manual($"{description} The file is in the staging folder from which the rollback was started. "
                 + "To get the command, run Get-EtcdCluster with that staging folder.");
-        return [undo.As(EtcdActionKind.Restore).Discarding("the restored data", ChangeIsUnwanted, Unwanted)];
+        return [undo.As(EtcdActionKind.Restore).Discarding("the restored data", Questions.RestoreIsUnwanted)];
     }
 
     // Returns the step that starts the API servers and deletes the working files. Each command is safe on each of the step's hosts.

@@ -72,7 +72,4 @@ internal sealed record UnusableFile(string Path, string Reason, bool IsDamaged =
 
 /// <summary>A cluster that a restore has made from the topology's, and that the topology does not know.</summary>
 /// <param name="Answers">Whether one of its members answers at an address of the topology.</param>
-internal sealed record Successor(Timeline Timeline, bool Answers)
-{
-    public string Unwanted => $"the restore that created the cluster {Timeline.ClusterId} was a rehearsal, or its data is not needed";
-}
+internal sealed record Successor(Timeline Timeline, bool Answers);
