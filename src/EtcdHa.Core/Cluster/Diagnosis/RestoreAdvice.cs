@@ -13,7 +13,7 @@ internal static class RestoreAdvice
     public static IEnumerable<Proposal> Of(ClusterFacts facts)
     {
         List<Proposal> steps = [.. Restores(facts)];
-        if (Prerequisite(facts) is { Helps: true } first)
+        if (StepCheck.Prerequisite(facts) is { Helps: true } first)
         {
             string reason = first.Kind == EtcdActionKind.Refresh ? "the topology must be refreshed first" : "a restore needs the kubelet";
             steps = [first, .. steps.Select(step => step.Kind == EtcdActionKind.Restore ? step.Blocked(reason) : step)];
@@ -29,36 +29,6 @@ internal static class RestoreAdvice
             && facts.OwnHosts.Count(host => host.VerifiedOwn(facts.Topology)?.Damage is null) >= facts.Majority;
         return steps.Select(facts.Commands.IfHostsAreGone).Prepend(PutManifestsBack(facts)).Where(step => step.Helps)
             .Select(step => isLastResort && step.Kind == EtcdActionKind.Restore ? step.If(Questions.QuorumCannotReturn) : step);
-    }
-
-    /// <summary>Returns a copy for the status, with the way to use it or the reason why not.</summary>
-    public static EtcdDataCopy Describe(ClusterFacts facts, DataCopy copy)
-    {
-        string? problem = copy.Problem ?? (IsInUse(facts, copy) ? "the cluster serves this data" : null);
-        problem ??= SalvageAdvice.Covers(copy) ? SalvageAdvice.WhyNotNeeded(facts, copy) : null;
-        EtcdAction? action = problem is null ? Planner.Plan(facts, [Use(facts, copy, facts.HasQuorum ? true : null)])[^1] : null;
-        return new()
-        {
-            Kind = copy.Kind,
-            Member = copy.Host?.Name,
-            Path = TerminalText.Line(copy.Path, TerminalText.MaxSentence),
-            Revision = copy.Revision,
-            Keys = copy.Keys,
-            Time = copy.Time,
-            Integrity = copy.Integrity,
-            Damage = TerminalText.Line(copy.Damaged?.Damage ?? ""),
-            Relation = copy.Relation switch
-            {
-                _ when copy.Owner == Ownership.Foreign => EtcdDataCopyRelation.OtherCluster,
-                Relation.History => EtcdDataCopyRelation.History,
-                Relation.RolledBack => EtcdDataCopyRelation.RolledBack,
-                Relation.AfterBreak => EtcdDataCopyRelation.AfterBreak,
-                Relation.Elsewhere => EtcdDataCopyRelation.OtherTimeline,
-                _ => EtcdDataCopyRelation.Unknown,
-            },
-            Action = action is { Timing: not EtcdActionTiming.Blocked } ? action : null,
-            Reason = TerminalText.Line(problem ?? action!.Blocker, TerminalText.MaxSentence),
-        };
     }
 
     /// <summary>Returns the restore from a copy, with what only the operator knows about it, or the step that fetches the copy.</summary>
@@ -103,50 +73,6 @@ internal static class RestoreAdvice
     private static RestoreRequest OnRemainingHosts(ClusterFacts facts, RestoreRequest source) => facts.CanLock
         ? source
         : source with { OnlyMember = source.Survivor ?? facts.Topology.Members.FirstOrDefault(facts.CanChange)?.Name };
-
-    private static Proposal? Prerequisite(ClusterFacts facts)
-    {
-        if (facts.Topology.ManagedBy == EtcdManager.Systemd)
-        {
-            return null;
-        }
-
-        // A restore needs a running kubelet, and installs one only on a host without a member. It never needs etcd to start.
-        EtcdMember[] idle =
-        [
-            .. from host in facts.OwnHosts
-               where !host.Etcd.IsKubeletRunning && facts.CanChange(host.Member)
-               where host.Etcd.Manifest is not null || RestoreRule.IsInPlace(facts.Topology)
-               select host.Member,
-        ];
-        if (idle.Length > 0)
-        {
-            bool mayStartOnce = !facts.HasQuorum && StartVerdict.WhyUnsafe(facts, idle) is null
-                && idle.All(member => facts.HostOf(member) is { Etcd.Manifest: not null, Position: not null, Restore: null });
-            Proposal withoutEtcd = Proposals.StartKubeletWithoutEtcd(idle);
-            return mayStartOnce ? withoutEtcd.If(Questions.StartIsUnwanted) : withoutEtcd;
-        }
-
-        if (facts.Staged.Ca is null && facts.IsBootstrapped)
-        {
-            return facts.Commands.Refresh();
-        }
-
-        // If a majority of the hosts have the newest data, with a different cluster ID than the topology, the cluster was restored from
-        // another workstation.
-        HostFacts[] majority = facts.NeedsRollback ? [] : RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts));
-        if (majority.MaxBy(Position) is not { } newest)
-        {
-            return null;
-        }
-
-        bool wasRestoredElsewhere = newest.ClusterId != facts.ClusterId && facts.OwnerOf(newest) == Ownership.Ours
-            && facts.OwnHosts.Where(facts.HasOwnData).MaxBy(Position)!.ClusterId == newest.ClusterId;
-        return wasRestoredElsewhere ? facts.Commands.Refresh() : null;
-
-        // The Raft index alone is unreliable, because a restore resets it.
-        static (long? Revision, ulong? Index) Position(HostFacts host) => (host.Position?.Revision, host.Position?.Index);
-    }
 
     // A node without any manifest looks like one that has left the control plane.
     private static Proposal PutManifestsBack(ClusterFacts facts)
@@ -220,7 +146,7 @@ internal static class RestoreAdvice
             && ready.All(other => other.Relation < Relation.RolledBack || !other.IsReadable || other.Revision < copy.Revision));
     }
 
-    private static bool IsInUse(ClusterFacts facts, DataCopy copy)
+    public static bool IsInUse(ClusterFacts facts, DataCopy copy)
         => copy is { Kind: EtcdDataCopyKind.Member, Known: not { HasUidKey: true } } && facts.HasQuorum && facts.IsHealthy(copy.Host!);
 
     public static bool IsUseful(ClusterFacts facts, DataCopy copy)
@@ -311,7 +237,8 @@ internal static class RestoreAdvice
         if (copy.Relation == Relation.Elsewhere)
         {
             return restore.Discarding(
-                $"{writes}, and what this cluster has written since that restore", Questions.RestoreWasRecovery.About(copy.Known!.Timeline!.ClusterId));
+                $"{writes}, and what this cluster has written since that restore",
+                Questions.RestoreWasRecovery.About(copy.Known!.Timeline!.ClusterId));
         }
 
         restore = facts.Break is null && facts.Copies.Any(other => other.Relation == Relation.AfterBreak && IsUseful(facts, other))
@@ -363,7 +290,8 @@ internal static class RestoreAdvice
         string kept = facts.Topology.ManagedBy == EtcdManager.Systemd ? "renamed" : "saved as a snapshot";
         return facts.HasQuorum
             ? restore.Discarding(
-                $"{writes}, and the data that the cluster serves now, which is {kept}", Questions.PresentDataIsWrong.About(facts.PresentData))
+                $"{writes}, and the data that the cluster serves now, which is {kept}",
+                Questions.PresentDataIsWrong.About(facts.PresentData))
             : restore.Discarding(writes, Questions.NoNewerCopyExists);
     }
 

@@ -88,6 +88,50 @@ internal static class StepCheck
         return step.NeedsPreparation ? null : step.Request?.WhyNotReady(facts);
     }
 
+    public static Proposal? Prerequisite(ClusterFacts facts)
+    {
+        if (facts.Topology.ManagedBy == EtcdManager.Systemd)
+        {
+            return null;
+        }
+
+        // A restore needs a running kubelet, and installs one only on a host without a member. It never needs etcd to start.
+        EtcdMember[] idle =
+        [
+            .. from host in facts.OwnHosts
+               where !host.Etcd.IsKubeletRunning && facts.CanChange(host.Member)
+               where host.Etcd.Manifest is not null || RestoreRule.IsInPlace(facts.Topology)
+               select host.Member,
+        ];
+        if (idle.Length > 0)
+        {
+            bool mayStartOnce = !facts.HasQuorum && StartVerdict.WhyUnsafe(facts, idle) is null
+                && idle.All(member => facts.HostOf(member) is { Etcd.Manifest: not null, Position: not null, Restore: null });
+            Proposal withoutEtcd = Proposals.StartKubeletWithoutEtcd(idle);
+            return mayStartOnce ? withoutEtcd.If(Questions.StartIsUnwanted) : withoutEtcd;
+        }
+
+        if (facts.Staged.Ca is null && facts.IsBootstrapped)
+        {
+            return facts.Commands.Refresh();
+        }
+
+        // If a majority of the hosts have the newest data, with a different cluster ID than the topology, the cluster was restored from
+        // another workstation.
+        HostFacts[] majority = facts.NeedsRollback ? [] : RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts));
+        if (majority.MaxBy(Position) is not { } newest)
+        {
+            return null;
+        }
+
+        bool wasRestoredElsewhere = newest.ClusterId != facts.ClusterId && facts.OwnerOf(newest) == Ownership.Ours
+            && facts.OwnHosts.Where(facts.HasOwnData).MaxBy(Position)!.ClusterId == newest.ClusterId;
+        return wasRestoredElsewhere ? facts.Commands.Refresh() : null;
+
+        // The Raft index alone is unreliable, because a restore resets it.
+        static (long? Revision, ulong? Index) Position(HostFacts host) => (host.Position?.Revision, host.Position?.Index);
+    }
+
     private static Proposal[] Refused(ClusterFacts facts, Proposal step, EtcdHaException refusal)
     {
         if (refusal is { Id: EtcdError.MemberSettingsUnknown, Subject: EtcdMember member })

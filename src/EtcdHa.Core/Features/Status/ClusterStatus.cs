@@ -37,7 +37,7 @@ internal static class ClusterStatus
             ApiServers = [.. ApiServerFindings.States(facts)],
             Findings = findings,
             NextSteps = [.. Planner.NextSteps(findings)],
-            FindCopies = new(() => IndexedList.Of<EtcdDataCopy>([.. kept.Copies.Select(copy => RestoreAdvice.Describe(kept, copy))])),
+            FindCopies = new(() => IndexedList.Of<EtcdDataCopy>([.. kept.Copies.Select(copy => CopyAdvice.Describe(kept, copy))])),
             Problems = Describe(findings.Where(f => f.IsProblem)),
             Notes = Describe(findings.Where(f => !f.IsProblem)),
             Time = facts.Now,
