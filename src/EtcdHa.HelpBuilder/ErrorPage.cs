@@ -64,7 +64,7 @@ internal static partial class ErrorPage
     }
 
     private static string Action(string format) => string.Join('\n', format.Split('\n').Select(
-        line => line.Split(' ', 2) is ["PS>" or "$", var command] ? $"`{WithEllipses(command)}`" : Prose(line)));
+        line => line.Split(' ', 2) is ["PS>" or "$" or "$!", var command] ? $"`{WithEllipses(command)}`" : Prose(line)));
 
     private static string Prose(string format) => DocPage.Escape(WithEllipses(format));
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Management.Automation.Language;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Transport.Shell;
 
@@ -56,7 +55,7 @@ public sealed class MessageRendererTests
             string[] arguments = Arguments(width);
             string inQuotes = string.Concat(Enumerable.Repeat("it's ", 30));
             string script = Render(
-                ShellSteps.Command($"printf '%s|' {PosixShell.Join(arguments)} \"{inQuotes}\""), width);
+                new CommandLine($"printf '%s|' {PosixShell.Join(arguments)} \"{inQuotes}\"", Effect.Reads), width);
 
             using Process shell = Process.Start(new ProcessStartInfo("sh", ["-c", script]) { RedirectStandardOutput = true })!;
 

@@ -131,6 +131,37 @@ internal sealed record HostEtcd(
     /// <summary>Whether the manifest of a new cluster is in place, but etcd has never run. Replacing it disturbs nothing.</summary>
     public bool HasNeverStarted(EtcdTopology topology) => HasExited && Data.Owner == EtcdDataOwner.None && topology.ClusterId is null;
 
+    /// <summary>Returns the host path of a manifest's data directory; null if the manifest is invalid or does not show it.</summary>
+    public string? DataDirectoryOf(string manifest) => (this with { Manifest = manifest }).NextStart?["data-dir"];
+
+    /// <summary>Checks whether a manifest has the data directory that etcd has open, or else the topology's. True if it names none.</summary>
+    public bool KeepsItsData(string manifest, EtcdTopology topology)
+    {
+        if (DataDirectoryOf(manifest) is not { } next || next.Contains('$', StringComparison.Ordinal))
+        {
+            return true;
+        }
+
+        bool isOfTopology = next == topology.DataDirectory || Volumes.Same.Contains(next);
+        if (IsDisplaced || Own.FirstOrDefault(etcd => etcd.HoldsOtherData) is not { } running)
+        {
+            return isOfTopology;
+        }
+
+        return !isOfTopology && (running.OtherDataDirectory ?? next) == next;
+    }
+
+    /// <summary>Checks whether etcd runs with the flags and the data of a manifest.</summary>
+    public bool RunsFrom(string manifest, EtcdTopology topology)
+    {
+        if (Own is not [var etcd] || ManifestDifference.CommandOf(manifest) is not { } command)
+        {
+            return false;
+        }
+
+        return EtcdCommandLine.Flags(command).ToHashSet().SetEquals(EtcdCommandLine.Flags(etcd.Arguments)) && KeepsItsData(manifest, topology);
+    }
+
     public static HostQuery<HostEtcd> Query(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);

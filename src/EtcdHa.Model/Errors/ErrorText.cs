@@ -6,8 +6,9 @@ namespace EtcdHa;
 
 /// <summary>
 /// Fills in the texts of <c>Errors.resx</c>. There, a line that starts with <c>PS&gt; </c> is a command for the workstation, and a line
-/// that starts with <c>$ </c> is one for a host. The format <c>quoted</c> makes a value an argument in PowerShell, and <c>path</c> does the
-/// same for a local path.
+/// that starts with <c>$ </c> is one for a host that only reads. With <c>$! </c>, it has the effect <see cref="Effect.ChangesHost"/>. Any
+/// other effect needs the planner. The format <c>quoted</c> makes a value an argument in PowerShell, and <c>path</c> does the same for a
+/// local path.
 /// </summary>
 internal static partial class ErrorText
 {
@@ -21,14 +22,15 @@ internal static partial class ErrorText
             ?? throw new MissingManifestResourceException($"Errors.resx has no text '{key}'.");
         return Message.Join(text.ReplaceLineEndings("\n").Split('\n').Select(line => line switch
         {
-            ['P', 'S', '>', ' ', .. var command] => Command(command, CommandShell.PowerShell, arguments),
-            ['$', ' ', .. var command] => Command(command, CommandShell.Posix, arguments),
+            ['P', 'S', '>', ' ', .. var command] => Command(command, effects: null, arguments),
+            ['$', ' ', .. var command] => Command(command, Effect.Reads, arguments),
+            ['$', '!', ' ', .. var command] => Command(command, Effect.ChangesHost, arguments),
             _ => Fill(line, arguments),
         }));
     }
 
-    private static CommandLine Command(string template, CommandShell shell, object?[] arguments)
-        => new CommandLine($"{Fill(template, arguments)}", shell).WithPaths(
+    private static CommandLine Command(string template, Effect? effects, object?[] arguments)
+        => new CommandLine($"{Fill(template, arguments)}", effects).WithPaths(
             Part().Matches(template).Where(part => part.Groups["format"].Value == "path").Select(part => $"{arguments[IndexOf(part)]}"));
 
     private static Message Fill(string template, object?[] arguments) => Part().Matches(template)

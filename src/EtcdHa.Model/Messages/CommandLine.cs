@@ -1,19 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>The language of a <see cref="CommandLine"/>.</summary>
-internal enum CommandShell
-{
-    /// <summary>PowerShell on the workstation.</summary>
-    PowerShell,
-
-    /// <summary>A POSIX shell on a host.</summary>
-    Posix,
-}
-
 /// <summary>A command for the operator to paste. Only <see cref="MessageRenderer"/> breaks it into lines.</summary>
 /// <param name="Text">The command on one line, with absolute paths.</param>
-/// <param name="Shell">The shell that runs it.</param>
-internal sealed record CommandLine(string Text, CommandShell Shell = CommandShell.PowerShell)
+/// <param name="Effects">What a command for a host's POSIX shell does; null for a PowerShell command on the workstation.</param>
+internal sealed record CommandLine(string Text, Effect? Effects = null)
 {
     /// <summary>The paths on the workstation that <see cref="Text"/> has in single quotes. The console may shorten them.</summary>
     public IReadOnlyList<string> LocalPaths { get; private init; } = [];
@@ -27,9 +17,9 @@ internal sealed record CommandLine(string Text, CommandShell Shell = CommandShel
     /// <summary>Returns a copy with more arguments, or with the rest of a pipeline.</summary>
     public CommandLine Append(string text) => this with { Text = $"{Text} {text.Trim()}".TrimEnd() };
 
-    public bool Equals(CommandLine? other) => Text == other?.Text && Shell == other.Shell;
+    public bool Equals(CommandLine? other) => Text == other?.Text && Effects == other.Effects;
 
-    public override int GetHashCode() => HashCode.Combine(Text, Shell);
+    public override int GetHashCode() => HashCode.Combine(Text, Effects);
 
     public override string ToString() => Text;
 }

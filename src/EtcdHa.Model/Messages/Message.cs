@@ -7,6 +7,12 @@ internal readonly record struct MessageLine(string Prose, CommandLine? Command =
 {
     /// <summary>The name of a color of <c>$PSStyle.Foreground</c>; null for the default. The words must say the same.</summary>
     public string? Color { get; init; }
+
+    /// <summary>The indentation of the text that a command belongs to.</summary>
+    public int TextIndent { get; init; }
+
+    /// <summary>A command stands below its text, and at least so far to the right that it stands out.</summary>
+    public string CommandIndent => new(' ', Math.Max(6, TextIndent + 2));
 }
 
 /// <summary>
@@ -14,14 +20,14 @@ internal readonly record struct MessageLine(string Prose, CommandLine? Command =
 /// </summary>
 internal sealed record Message(IReadOnlyList<MessageLine> Lines)
 {
-    /// <summary>The indentation of every command.</summary>
-    public const string CommandIndent = "      ";
-
     public static Message Empty { get; } = "";
 
     public bool IsEmpty => Equals(Empty);
 
     public bool HasCommands => Lines.Any(line => line.Command is not null);
+
+    /// <summary>What the shell commands do together.</summary>
+    public Effect Effects => Lines.Aggregate(default(Effect), (all, line) => all | (line.Command?.Effects ?? default));
 
     /// <summary>The text without the commands and the lines that introduce them, for a place where no command could be copied.</summary>
     public string WithoutCommands => string.Join(
@@ -65,7 +71,9 @@ internal sealed record Message(IReadOnlyList<MessageLine> Lines)
     public Message In(string? color) => new([.. Lines.Select(line => line with { Color = color })]);
 
     /// <summary>Puts a label before the first line, and indents the others to match.</summary>
-    public Message Labeled(string label, int width) => WithProse((line, index) => (index == 0 ? label : "").PadRight(width) + line);
+    public Message Labeled(string label, int width) => new([.. Lines.Select((line, index) => line.Command is null
+        ? line with { Prose = (index == 0 ? label : "").PadRight(width) + line.Prose }
+        : line with { TextIndent = line.TextIndent + width })]);
 
     /// <summary>Returns the message as an item of a list.</summary>
     public Message AsItem() => Labeled("  -", 4);
@@ -76,5 +84,5 @@ internal sealed record Message(IReadOnlyList<MessageLine> Lines)
 
     /// <summary>Returns the text for objects and logs: no line is wrapped, and paths are absolute.</summary>
     public override string ToString() => TerminalText.Sanitize(
-        string.Join('\n', Lines.Select(line => line.Command is null ? line.Prose : CommandIndent + line.Command.Text)));
+        string.Join('\n', Lines.Select(line => line.Command is null ? line.Prose : line.CommandIndent + line.Command.Text)));
 }

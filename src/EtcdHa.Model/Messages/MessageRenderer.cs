@@ -9,8 +9,6 @@ namespace EtcdHa;
 /// <param name="folder">The current folder; null to keep all paths absolute.</param>
 internal sealed partial class MessageRenderer(int width, string? folder)
 {
-    private const string ContinuationIndent = Message.CommandIndent + "  ";
-
     // Every line must leave two characters for its continuation.
     private int Room => width - 2;
 
@@ -23,14 +21,19 @@ internal sealed partial class MessageRenderer(int width, string? folder)
         : message.ToString();
 
     public IEnumerable<string> Lines(Message message, int firstColumn = 0) => message.Lines.SelectMany(
-        (line, index) => line.Command is { } command ? Lines(command) : TerminalText.Wrap(line.Prose, width, index == 0 ? firstColumn : 0));
+        (line, index) => line.Command is { } command
+            ? Lines(command, line.CommandIndent)
+            : TerminalText.Wrap(line.Prose, width, index == 0 ? firstColumn : 0));
 
-    private List<string> Lines(CommandLine command)
+    private List<string> Lines(CommandLine command, string indent)
     {
-        bool isPosix = command.Shell == CommandShell.Posix;
+        string continuation = indent + "  ";
+        bool isPosix = command.Effects is not null;
         string text = TerminalText.Sanitize(command.LocalPaths.Aggregate(command.Text, Shorten));
-        string[] words = isPosix ? [.. Values(PosixWord(), text)] : [.. Values(PowerShellWord(), text).SelectMany(SplitLiteral)];
-        List<string> lines = [Message.CommandIndent + words[0]];
+        string[] words = isPosix
+            ? [.. Values(PosixWord(), text)]
+            : [.. Values(PowerShellWord(), text).SelectMany(word => SplitLiteral(word, continuation))];
+        List<string> lines = [indent + words[0]];
         foreach (string word in words.Skip(1))
         {
             if (lines[^1].Length + 1 + word.Length <= Room)
@@ -43,8 +46,8 @@ internal sealed partial class MessageRenderer(int width, string? folder)
 
             // A long word is indented less, so that it stays in one piece.
             lines.AddRange(isPosix && word.Length > Room
-                ? SplitPosixWord(word)
-                : [word.PadLeft(Math.Min(ContinuationIndent.Length + word.Length, Room))]);
+                ? SplitPosixWord(word, continuation)
+                : [word.PadLeft(Math.Min(continuation.Length + word.Length, Room))]);
         }
 
         return lines;
@@ -55,7 +58,7 @@ internal sealed partial class MessageRenderer(int width, string? folder)
         StringComparison.Ordinal);
 
     // PowerShell cannot continue a line inside a string, so a long string becomes a sum: ('first part' + 'second part').
-    private IEnumerable<string> SplitLiteral(string word)
+    private IEnumerable<string> SplitLiteral(string word, string continuation)
     {
         if (word.Length <= Room || Literal().Match(word) is not { Success: true } literal)
         {
@@ -64,20 +67,20 @@ internal sealed partial class MessageRenderer(int width, string? folder)
 
         string quote = word[0] == '"' ? "\"" : "'";
         string end = literal.Groups["end"].Value;
-        int length = Room - ContinuationIndent.Length - "('' +".Length - end.Length;
+        int length = Room - continuation.Length - "('' +".Length - end.Length;
         string[] parts = [.. Pack(literal.Groups["character"].Captures.Select(capture => capture.Value), length)];
         return parts.Select((part, i) => (i == 0 ? "(" : "") + quote + part + quote + (i == parts.Length - 1 ? ")" + end : " +"));
     }
 
     // A shell joins lines at a backslash, except in single quotes, which are closed around it. Indentation would end the word.
-    private IEnumerable<string> SplitPosixWord(string word)
+    private IEnumerable<string> SplitPosixWord(string word, string continuation)
     {
-        int length = Room - ContinuationIndent.Length;
+        int length = Room - continuation.Length;
         IEnumerable<string> pieces = Values(PosixQuoting(), word).SelectMany(part => part.Length > length && part[0] == '\''
             ? Pack(Pieces(part[1..^1], length - 2), length - 2).Select(piece => $"'{piece}'")
             : part.Length > length ? Pieces(part, length) : [part]);
         string[] lines = [.. Pack(pieces, length)];
-        return lines.Select((line, i) => (i == 0 ? ContinuationIndent : "") + line + (i < lines.Length - 1 ? "\\" : ""));
+        return lines.Select((line, i) => (i == 0 ? continuation : "") + line + (i < lines.Length - 1 ? "\\" : ""));
     }
 
     // Splits after spaces, and inside a piece only if it is too long.

@@ -53,10 +53,23 @@ public sealed record EtcdAction : ICompactJson
 
     internal Message Task { get; init; } = Message.Empty;
 
+    /// <summary>The hosts and the shell commands of a manual task.</summary>
+    internal Message Details { get; init; } = Message.Empty;
+
     internal Message Sequel { get; init; } = Message.Empty;
 
-    internal Message Instructions => Clauses.Count == 0 ? Task : Task.WithProse(
-        (line, i) => i > 0 ? line : $"If {string.Join(", and ", Clauses)}, {char.ToLowerInvariant(line[0])}{line[1..]}");
+    /// <summary>Equal for two actions that do the same; null if the diagnosis has not created the action.</summary>
+    internal object? Key { get; init; }
+
+    internal Message Instructions
+    {
+        get
+        {
+            Message task = Details.IsEmpty ? Task : Task + " " + Details;
+            return Clauses.Count == 0 ? task : task.WithProse(
+                (line, i) => i > 0 ? line : $"If {string.Join(", and ", Clauses)}, {char.ToLowerInvariant(line[0])}{line[1..]}");
+        }
+    }
 
     internal CommandLine? CommandLine { get; init; }
 

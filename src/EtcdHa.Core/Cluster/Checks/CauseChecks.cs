@@ -9,6 +9,7 @@ using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Managers.ShellSteps;
 using static EtcdHa.EtcdFindingId;
 
 namespace EtcdHa.Core.Cluster.Checks;
@@ -62,9 +63,9 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
     private string Settings => subject.Kind == HostKind.Dedicated
         ? "the topology, and then run the installation again"
-        : $"{MemberSteps.ManifestPath} on {Member}, and in kubeadm's configuration";
+        : $"{MemberSteps.ManifestPath} on {Member}, and in kubeadm's configuration if that has it too";
 
-    private string Start => subject.Kind.StartCommand(Symptoms.Unit?.Name);
+    private CommandLine Start => subject.Kind.StartCommand(Symptoms.Unit?.Name);
 
     private CheckResult[] Results => field ??= [.. Checks(subject, isSuspect).SelectMany(check => check.Evaluate(subject, answer))];
 
@@ -112,11 +113,13 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         if (isProbeLocal && !urls.Any(url => url.Host is "127.0.0.1" or "0.0.0.0" or "::" or "localhost"))
         {
             string local = (urls[0] with { Host = "127.0.0.1" }).ToString();
+            string edit = $"sed -i {PosixShell.Word($"s|--listen-metrics-urls=|&{local},|")} {MemberSteps.ManifestPath}";
             return Stopping(new(
                 EtcdStoppedByKubelet, Member,
                 $"the kubelet keeps stopping etcd: it probes 127.0.0.1, but listen-metrics-urls is {TerminalText.Line(metrics)}",
-                $"On {Member}, add the loopback address:",
-                [$"sed -i {PosixShell.Word($"s|--listen-metrics-urls=|&{local},|")} {MemberSteps.ManifestPath}", Start]));
+                Effect.CorrectsSettings,
+                "Add the loopback address. Also add it where the flag is set, in kubeadm's configuration or in the topology.",
+                [.. Sudo(Effect.CorrectsSettings, edit), Start]));
         }
 
         // A restart by hand also ends with this signal, so only the kubelet's log shows that it happens again and again.
@@ -127,9 +130,10 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
         return Stopping(new(
             EtcdStoppedByKubelet, Member, "etcd did not fail: the kubelet keeps stopping it with SIGTERM",
+            Effect.Reads,
             "The kubelet does that if the liveness probe fails, as on a slow disk, or if the pod's sandbox keeps dying. "
-                + $"On {Member}, find the reason in its log:",
-            [ShellSteps.Shell("journalctl -u kubelet --since -15min | grep -iE \"probe|sandbox|killing\" | tail -n 20")]));
+                + "Find the reason in its log.",
+            Sudo(Effect.Reads, Shell("journalctl -u kubelet --since -15min | grep -iE \"probe|sandbox|killing\" | tail -n 20"))));
     }
 
     public Examination Examination(IEnumerable<string> alsoRuledOut)
@@ -181,7 +185,9 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
     private HostCause Of(EtcdFindingId id, CheckResult failed, bool stops)
     {
-        var cause = new HostCause(id, Member, failed.Finding, failed.Remedy, failed.Commands.Count == 0 ? [] : [.. failed.Commands, Start]);
+        HostCause cause = failed.Commands.Count == 0
+            ? new(id, Member, failed.Finding, stops ? Effect.RestartsEtcd : Effect.ChangesHost, failed.Remedy)
+            : new(id, Member, failed.Finding, Effect.ChangesHost, failed.Remedy, [.. failed.Commands, Start]);
         return stops ? Stopping(cause) : cause;
     }
 
@@ -217,11 +223,8 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
         return Stopping(new(
             DiskSpaceLow, Member, $"the disk is full: {space!.Finding}",
-            $"On {Member}, find and delete other large files, and then start etcd. Do not delete anything in {directory}/member:",
-            [
-                ShellSteps.Shell($"du -axh \"$(stat -L -c %m {PosixShell.Word(directory)})\" | sort -h | tail -n 20"),
-                Start,
-            ]));
+            Effect.ChangesHost, $"Find and delete other large files, and then start etcd. Do not delete anything in {directory}/member.",
+            [.. Sudo(Effect.Reads, Shell($"du -axh \"$(stat -L -c %m {PosixShell.Word(directory)})\" | sort -h | tail -n 20")), Start]));
     }
 
     private HostCause? OfDataAccess()
@@ -241,12 +244,12 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
     {
         bool isLogged = Symptoms.KubeletLogs("with swap on is not supported");
         return Failed(EtcdHostCheckKind.Swap) is { } failed && IsDown && isLogged
-            ? Of(SwapEnabled, failed with { Remedy = $"On {Member}, turn swap off, also for the next boot:" }, stops: true)
+            ? Of(SwapEnabled, failed with { Remedy = "Turn swap off, also for the next boot." }, stops: true)
             : null;
     }
 
     private HostCause? OfPort() => (IsDown || Symptoms.Etcd.IsDisplaced) && Failed(EtcdHostCheckKind.Port) is { } failed
-        ? Of(PortInUse, failed.Commands.Count == 0 ? failed : failed with { Remedy = $"Stop it on {Member}:" }, stops: true)
+        ? Of(PortInUse, failed.Commands.Count == 0 ? failed : failed with { Remedy = "Stop that program." }, stops: true)
         : null;
 
     private HostCause? OfKubelet()
@@ -263,18 +266,18 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             string copy = $"Copy that file to {Member} from another node or from a backup, and start the kubelet.";
             return Stopping(subject.Kind == HostKind.KubernetesNode && file == "/var/lib/kubelet/config.yaml"
                 ? new(
-                    KubeletDown, Member, missing,
-                    $"{copy} Or create it on {Member} with kubeadm's defaults, which include the DNS address:",
-                    [$"kubeadm init phase kubelet-start --node-name {PosixShell.Word(Member.Name)}"])
-                : new(KubeletDown, Member, missing, copy, []));
+                    KubeletDown, Member, missing, Effect.MayStartPod,
+                    $"{copy} Or create it with kubeadm's defaults, which include the DNS address.",
+                    Sudo(Effect.MayStartPod, $"kubeadm init phase kubelet-start --node-name {PosixShell.Word(Member.Name)}"))
+                : new(KubeletDown, Member, missing, Effect.MayStartPod, copy));
         }
 
         if (unit.ActiveState == "inactive")
         {
             string[] unmask = unit.LoadState == "masked" ? ["systemctl unmask kubelet"] : [];
             return Stopping(new(
-                KubeletDown, Member, "the kubelet is stopped, so etcd is not started", $"On {Member}, start the kubelet:",
-                [.. unmask, "systemctl enable --now kubelet"]));
+                KubeletDown, Member, "the kubelet is stopped, so etcd is not started", Effect.MayStartPod, "Start the kubelet.",
+                Sudo(Effect.MayStartPod, [.. unmask, "systemctl enable --now kubelet"])));
         }
 
         // systemd's own lines only repeat that the kubelet has exited, and earlier starts may have failed for another reason.
@@ -283,7 +286,8 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             own.LastOrDefault(line => LogLine.Parse(line).Level >= EtcdLogLevel.Error) ?? string.Join('\n', own));
         return Stopping(new(
             KubeletDown, Member, $"the kubelet keeps exiting, so etcd is not started{(log.Length > 0 ? $": {log}" : "")}",
-            ShellSteps.Step($"Correct the kubelet's configuration on {Member}. To list its files, run:", "systemctl cat kubelet"), []));
+            Effect.MayStartPod, "Correct the kubelet's configuration. The following command lists its files.",
+            Sudo(Effect.Reads, "systemctl cat kubelet")));
     }
 
     private HostCause? OfManifest()
@@ -299,7 +303,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             string? line = Symptoms.KubeletLog.LastOrDefault(text => text.Contains(path, StringComparison.Ordinal));
             return Stopping(new(
                 ManifestInvalid, Member, $"{path} is not a valid manifest{(line is null ? "" : $": {KubeletJournal.Excerpt(line)}")}",
-                $"Correct {path} on {Member}. Do not leave a copy in that folder.", []));
+                Effect.CorrectsSettings, $"Correct {path} on {Member}, and keep its data directory. Do not leave a copy in that folder."));
         }
 
         MemberUrl? foreign = EtcdUrls.Parse($"{etcd.NextStart[EtcdUrls.ListenPeerFlag]},{etcd.NextStart[EtcdUrls.ListenClientFlag]}")
@@ -308,15 +312,29 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         {
             return Stopping(new(
                 ManifestInvalid, Member, $"etcd cannot listen on {foreign}, because the host has only {string.Join(", ", Addresses)}",
-                $"Give the host that address, or replace it in {Settings}. Other files in {KubeadmNode.Folder} may have it too.", []));
+                Effect.CorrectsSettings, RemedyForAddress(foreign.Host)));
         }
 
         // The log may be from before the manifest was corrected.
         return Symptoms.RejectedFlag is ({ Length: > 0 } flag, var error) && manifest.Contains(flag, StringComparison.Ordinal)
             ? Stopping(new(
                 ManifestInvalid, Member, $"etcd rejects a flag: {error}",
-                $"Correct or remove that flag in {Settings}.", []))
+                Effect.CorrectsSettings, $"Correct or remove that flag in {Settings}."))
             : null;
+    }
+
+    // All nodes share kubeadm's configuration, so one node's address there would only move the fault to the others.
+    private string RemedyForAddress(string address)
+    {
+        string replace = $"In {MemberSteps.ManifestPath} on {Member}, replace {address} with {Member.Address}. "
+            + $"Other files in {KubeadmNode.Folder} may have it too.";
+        string owner = subject.Topology.Members.FirstOrDefault(other => other != Member && other.Address == address) is { } member
+            ? $"{address} is the address of {member}. "
+            : "";
+        return subject.Kind == HostKind.Dedicated
+            ? $"{owner}Correct the address in {Settings}."
+            : $"{owner}{replace} If etcd.local.extraArgs in kubeadm's configuration has a node's address, remove that argument, because "
+                + "all nodes share it.";
     }
 
     // After a crash, the kubelet only repeats that it is backing off.
@@ -325,7 +343,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             && !error.Contains("CrashLoopBackOff", StringComparison.Ordinal)
             ? Stopping(new(
                 PodNotStarted, Member, $"the kubelet cannot start etcd's pod: {error}",
-                $"Remove the reason for that error on {Member}. The kubelet keeps trying.", []))
+                Effect.MayStartPod, $"Remove the reason for that error on {Member}. The kubelet keeps trying."))
             : null;
 
     private HostCause? OfImage()
@@ -346,14 +364,15 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
         return Stopping(new(
             ImageNotPulled, Member, $"the kubelet cannot pull an image for etcd: {error}",
+            Effect.MayStartPod,
             $"If the name of the image is wrong, correct it in {(NamesImage(error) ? Settings : "the runtime's configuration")}. "
-                + PullRemedy(),
-            []));
+                + PullRemedy()));
     }
 
     private HostCause? OfSlowPull()
     {
-        HostCause missing = new(ImageNotPulled, Member, $"the image {AwaitedImage} is not on the host yet", PullRemedy(), []);
+        HostCause missing =
+            new(ImageNotPulled, Member, $"the image {AwaitedImage} is not on the host yet", Effect.MayStartPod, PullRemedy());
         return HasImage == false ? Stopping(missing) with { IsFinal = false } : null;
     }
 
@@ -377,15 +396,15 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         return Stopping((hasLimit, Symptoms.Unit) switch
         {
             (true, { } unit) => new(
-                EtcdFindingId.OutOfMemory, Member, evidence, $"On {Member}, remove the service's memory limit, or add memory:",
-                [$"systemctl set-property {PosixShell.Word(unit.Name)} MemoryMax=infinity", Start]),
+                EtcdFindingId.OutOfMemory, Member, evidence, Effect.ChangesHost, "Remove the service's memory limit, or add memory.",
+                [.. Sudo(Effect.ChangesHost, $"systemctl set-property {PosixShell.Word(unit.Name)} MemoryMax=infinity"), Start]),
             (true, null) => new(
-                EtcdFindingId.OutOfMemory, Member, evidence,
-                $"Raise or remove resources.limits.memory in {MemberSteps.ManifestPath} on {Member}, and in the patch that sets it.", []),
+                EtcdFindingId.OutOfMemory, Member, evidence, Effect.CorrectsSettings,
+                $"Raise or remove resources.limits.memory in {MemberSteps.ManifestPath} on {Member}, and in the patch that sets it."),
             _ => new(
-                EtcdFindingId.OutOfMemory, Member, evidence,
-                $"Add memory to the host, or stop what uses it. On {Member}, list the largest processes:",
-                [ShellSteps.Shell("ps -eo rss,pid,comm --sort -rss | head")]),
+                EtcdFindingId.OutOfMemory, Member, evidence, Effect.MayStartPod,
+                "Add memory to the host, or stop what uses it. The following command lists the largest processes.",
+                Sudo(Effect.Reads, Shell("ps -eo rss,pid,comm --sort -rss | head"))),
         });
     }
 }

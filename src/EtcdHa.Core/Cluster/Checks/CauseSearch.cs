@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -175,17 +176,16 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         string sources = tested.Where(link => link.To == host).All(link => incoming.Any(other => other.From == link.From))
             ? "the other members"
             : string.Join(", ", incoming.Select(link => link.From.Member).Distinct());
-        (string remedy, string[] commands) = host.Firewall!.Open(host.Member, ports);
+        (string remedy, CommandLine[] commands) = host.Firewall!.Open(host.Member, ports);
         string outgoing =
             $"Remove the rules on {host.Member}, or in the network, that drop its own connections to that port or the answers.";
         HostCause cause = (blocked[0].Result, incoming.Length) switch
         {
-            ({ Value: null } noRoute, _)
-                => new(PortBlocked, host.Member, $"from {blocked[0].From.Member}, {noRoute.Finding}", noRoute.Remedy, []),
-            (_, 0) => new(PortBlocked, host.Member, $"a firewall blocks its connections to {what} of the other members", outgoing, []),
+            ({ Value: null } noRoute, _) => Blocked($"from {blocked[0].From.Member}, {noRoute.Finding}", noRoute.Remedy),
+            (_, 0) => Blocked($"a firewall blocks its connections to {what} of the other members", outgoing),
             _ when incoming.Length < blocked.Length
-                => new(PortBlocked, host.Member, $"a firewall blocks {what} in both directions", $"{outgoing} {remedy}", commands),
-            _ => new(PortBlocked, host.Member, $"a firewall blocks connections from {sources} to {what}", remedy, commands),
+                => Blocked($"a firewall blocks {what} in both directions", $"{outgoing} {remedy}", commands),
+            _ => Blocked($"a firewall blocks connections from {sources} to {what}", remedy, commands),
         };
         return cause with
         {
@@ -196,6 +196,9 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
                     .Distinct(),
             ],
         };
+
+        HostCause Blocked(string evidence, Message task, params CommandLine[] opening)
+            => new(PortBlocked, host.Member, evidence, Effect.ChangesHost, task, opening);
     }
 
     // A wrong clock alone does not stop etcd. It does if the certificates seem not yet valid, or expired.
@@ -207,7 +210,8 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         where failed is not null && all.Any(other => other.IsSuspect)
         select new HostCause(
             ClockWrong, host.Member, failed.Finding + (isInvalid ? ", so the host takes valid certificates for invalid" : ""),
-            $"On {host.Member}, synchronize the clock, and check the result:", ["timedatectl set-ntp true", "timedatectl"])
+            Effect.ChangesHost, "Synchronize the clock, and check the result.",
+            ShellSteps.Sudo(Effect.ChangesHost, "timedatectl set-ntp true", "timedatectl"))
         {
             Stops = isInvalid && host.IsSuspect ? [host.Member.Name] : [],
         };
@@ -222,7 +226,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         select new HostCause(
             PeerCertificateRejected, host.Member,
             $"its peer certificate is rejected by {string.Join(", ", rejections.Select(r => r.Member))}: {rejections[0].Error}",
-            $"Issue a peer certificate for {host.Member} that the cluster's CA signs, with the host's address as a SAN.", [])
+            Effect.ReplacesKeys, $"Issue a peer certificate for {host.Member} that the cluster's CA signs, with the host's address as a SAN.")
         {
             Stops = [host.Member.Name],
             NewAddress = host.Addresses.Except([host.Member.Address])

@@ -11,7 +11,7 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
     public object? Value { get; init; }
 
     /// <summary>The shell commands that apply the remedy on the host.</summary>
-    public IReadOnlyList<string> Commands { get; init; } = [];
+    public IReadOnlyList<CommandLine> Commands { get; init; } = [];
 
     public bool IsFixedByInstall { get; init; }
 

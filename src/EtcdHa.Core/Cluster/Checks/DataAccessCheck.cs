@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
@@ -33,8 +34,9 @@ internal sealed class DataAccessCheck : IHostCheck
         {
             CheckResult error = Error(
                 Kind, $"the file system {TerminalText.Line(mount)} of {directory} is read-only",
-                $"A disk error can cause that, so read dmesg first. If the disk is intact, mount it again on {subject.Member}:");
-            return [error with { Commands = [$"mount -o remount,rw {PosixShell.Word(mount)}"], Value = EtcdFindingId.DiskReadOnly }];
+                "A disk error can cause that, so read dmesg first. If the disk is intact, mount it again.");
+            CommandLine[] remount = ShellSteps.Sudo(Effect.ChangesHost, $"mount -o remount,rw {PosixShell.Word(mount)}");
+            return [error with { Commands = remount, Value = EtcdFindingId.DiskReadOnly }];
         }
 
         long? user = subject.Kind.HasStaticPod
@@ -54,8 +56,9 @@ internal sealed class DataAccessCheck : IHostCheck
 
         CheckResult wrong = Error(
             Kind, $"etcd runs as user {user}, but files in {directory} belong to user {TerminalText.Line(string.Join(" and ", owners))}",
-            $"On {subject.Member}, give the data to etcd's user:");
-        return [wrong with { Commands = [$"chown -hR {user} {PosixShell.Word(directory + "/")}"], Value = EtcdFindingId.DataOwnerWrong }];
+            "Give the data to etcd's user.");
+        CommandLine[] chown = ShellSteps.Sudo(Effect.ChangesHost, $"chown -hR {user} {PosixShell.Word(directory + "/")}");
+        return [wrong with { Commands = chown, Value = EtcdFindingId.DataOwnerWrong }];
 
         static bool IsPrivate(string mode) => mode.EndsWith("00", StringComparison.Ordinal);
     }

@@ -2,8 +2,10 @@ namespace EtcdHa.Core.Cluster.Checks;
 
 /// <summary>A fault on a member's host, or between the hosts.</summary>
 /// <param name="Member">The member on whose host the commands run.</param>
-/// <param name="Remedy">What to do. It introduces the commands.</param>
-internal sealed record HostCause(EtcdFindingId Id, EtcdMember Member, string Evidence, Message Remedy, IReadOnlyList<string> Commands)
+/// <param name="Effects">What the remedy does, apart from its commands.</param>
+/// <param name="Remedy">What to do. Only a remedy without commands names the host.</param>
+internal sealed record HostCause(
+    EtcdFindingId Id, EtcdMember Member, string Evidence, Effect Effects, Message Remedy, params IReadOnlyList<CommandLine> Commands)
 {
     /// <summary>The names of the members that are down because of this fault. Empty without evidence that it stops etcd.</summary>
     public IReadOnlyList<string> Stops { get; init; } = [];

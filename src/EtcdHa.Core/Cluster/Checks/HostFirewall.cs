@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Host;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
 
@@ -56,16 +57,16 @@ internal sealed partial record HostFirewall(string Address, string? Tool, IReadO
     }
 
     /// <summary>Returns what to do about ports that cannot be reached, and the commands for this host.</summary>
-    public (string Remedy, string[] Commands) Open(EtcdMember member, IReadOnlyList<int> ports)
+    public (string Remedy, CommandLine[] Commands) Open(EtcdMember member, IReadOnlyList<int> ports)
     {
         string what = $"TCP {(ports.Count == 1 ? "port" : "ports")} {string.Join(" and ", ports)}";
-        string[] commands = [.. ports.SelectMany(Open)];
+        CommandLine[] commands = ShellSteps.Sudo(Effect.ChangesHost, ports.SelectMany(Open));
         return Tool switch
         {
             null => ($"Open {what} to {member.Address} in the firewall or security group between the hosts, and check the outgoing rules "
                 + $"of the other hosts. No rule on {member} itself blocks incoming packets.", commands),
-            "firewalld" or "ufw" => ($"On {member}, open {what} in {Tool}:", commands),
-            _ => ($"On {member}, open {what} in {Tool}. Add the rule to the saved rules too, so that it survives a reboot:", commands),
+            "firewalld" or "ufw" => ($"Open {what} in {Tool}.", commands),
+            _ => ($"Open {what} in {Tool}. Add the rule to the saved rules too, so that it survives a reboot.", commands),
         };
     }
 

@@ -28,7 +28,7 @@ internal sealed class InotifyCheck : IHostCheck
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Inotify;
         Message remedy = ShellSteps.Step(
-            "Raise both limits, and add them to a file in /etc/sysctl.d:",
+            Effect.ChangesHost, "Raise both limits, and add them to a file in /etc/sysctl.d:",
             "sysctl -w fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288");
         long[] numbers = [.. answer.Rows("inotify", 4).Take(1).SelectMany(fields => fields)
             .Select(f => long.TryParse(f, NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out long number) ? number : -1)];

@@ -40,23 +40,18 @@ internal sealed class ManifestCheck : IHostCheck
         const string Remedy = "Move the file out of the manifest folder, unless its pod is meant to run.";
         foreach (string path in others)
         {
-            CheckResult result = folder.OtherEtcds.Contains(path)
-                ? OfOtherEtcd(subject.Member, path)
+            CheckResult result = folder.OtherEtcds.Any(other => other.Path == path)
+                ? OfOtherEtcd(path)
                 : Warn(EtcdHostCheckKind.ManifestFolder, $"the kubelet also runs {path}, which is in the manifest folder", Remedy);
             yield return result with { Target = path };
         }
     }
 
-    /// <summary>The kubelet stops the pod when it loses a file that defines it, and finds the other file only at its next start.</summary>
-    public static CheckResult OfOtherEtcd(EtcdMember member, string path)
-    {
-        CheckResult error = Error(
-            EtcdHostCheckKind.ManifestFolder,
-            $"{TerminalText.Line(path)} is another etcd manifest; the kubelet runs every file in the manifest folder, even backup copies",
-            $"On {member}, move the file out of the manifest folder. etcd restarts, so change one host at a time:");
-        string move = $"mv --backup=numbered {PosixShell.Word(path)} {KubeadmNode.Folder}/";
-        return error with { Commands = [move, "systemctl restart kubelet"] };
-    }
+    private static CheckResult OfOtherEtcd(string path) => Error(
+        EtcdHostCheckKind.ManifestFolder,
+        $"{TerminalText.Line(path)} is another etcd manifest; the kubelet runs every file in the manifest folder, even backup copies",
+        "If the host is a member, Get-EtcdCluster shows which file etcd runs from, and how to keep it. Otherwise, move the file out of "
+            + "the manifest folder.");
 
     private static CheckResult OfManifest(CheckSubject subject, HostAnswer answer)
     {

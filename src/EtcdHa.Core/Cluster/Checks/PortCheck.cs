@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
@@ -131,7 +132,7 @@ internal sealed class PortCheck : IHostCheck
                 Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
                 $"Stop the process that uses the port (and any service that starts that process), or {another}") with
             {
-                Commands = [holder.StopCommand],
+                Commands = ShellSteps.Sudo(Effect.ChangesHost, holder.StopCommand),
             },
         };
         return result with { Target = target, Value = holder?.Id };

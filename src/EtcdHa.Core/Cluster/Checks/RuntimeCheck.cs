@@ -35,9 +35,9 @@ internal sealed class RuntimeCheck : IHostCheck
             CheckResult error = Error(
                 EtcdHostCheckKind.ContainerRuntime,
                 $"the container runtime is not running ({unit} is {answer.State.Units[unit].ActiveState})",
-                $"On {subject.Member}, start the runtime. If it exits again, read 'journalctl -u {unit}':");
+                $"Start the runtime. If it exits again, read 'journalctl -u {unit}'.");
             string[] unmask = answer.State.Units[unit].LoadState == "masked" ? [$"systemctl unmask {unit}"] : [];
-            return [error with { Commands = [.. unmask, $"systemctl enable --now {unit}"] }];
+            return [error with { Commands = ShellSteps.Sudo(Effect.MayStartPod, [.. unmask, $"systemctl enable --now {unit}"]) }];
         }
 
         if (facts.Runtimes.Count == 0)
@@ -107,9 +107,11 @@ internal sealed class RuntimeCheck : IHostCheck
             [
                 Error(
                     Kind, "containerd's CRI plugin is disabled or fails to load, so the kubelet cannot start pods",
-                    $"On {subject.Member}, enable the plugin. If the file sets systemd_cgroup, remove that setting too:") with
+                    "Enable the plugin. If the file sets systemd_cgroup, remove that setting too.") with
                 {
-                    Commands = [$"sed -i.bak -E '/^\\s*disabled_plugins/s/\"[a-z0-9.]*cri\",?//' {ContainerdFile}", RestartContainerd],
+                    Commands = ShellSteps.Sudo(
+                        Effect.MayStartPod, $"sed -i.bak -E '/^\\s*disabled_plugins/s/\"[a-z0-9.]*cri\",?//' {ContainerdFile}",
+                        RestartContainerd),
                 },
             ],
             _ => OfRuntime(subject, runtime, release, kubelet, answer),
@@ -149,7 +151,8 @@ internal sealed class RuntimeCheck : IHostCheck
             string remedy = subject.Kind == HostKind.Dedicated
                 ? $"Run Install-EtcdKubeletService to switch the kubelet to the {driver} cgroup driver. "
                     + $"Or select the {kubelet.CgroupDriver} driver in {runtime.DriverSetting} and restart the container runtime."
-                : $"On {subject.Member}, give both the same driver. The runtime's is in {runtime.DriverSetting}:";
+                : $"Give both the same driver. The runtime's is in {runtime.DriverSetting}. If you change the kubelet's, also set it in the "
+                    + "kubelet-config ConfigMap, if all nodes use that driver.";
             CheckResult error = Error(
                 Kind, $"the kubelet is configured for the {kubelet.CgroupDriver} cgroup driver, but {runtime.Runtime} uses {driver}",
                 remedy);
@@ -157,7 +160,7 @@ internal sealed class RuntimeCheck : IHostCheck
             {
                 Value = driver,
                 ErrorId = nameof(EtcdError.CgroupDriverMismatch),
-                Commands = subject.Kind == HostKind.Dedicated ? [] : commands,
+                Commands = subject.Kind == HostKind.Dedicated ? [] : ShellSteps.Sudo(Effect.RestartsEtcd, commands),
             };
         }
     }

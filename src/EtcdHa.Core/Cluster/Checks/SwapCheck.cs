@@ -20,7 +20,8 @@ internal sealed class SwapCheck : IHostCheck
         const string Remedy = "etcd misses heartbeats when its memory is swapped out. Turn swap off, also for the next boot. "
             + "If a systemd swap unit turns it on, mask that unit.";
 
-        string[] commands = ["swapoff -a", @"sed -i.bak -E 's/^([^#]\S*\s+\S+\s+swap\s)/#\1/' /etc/fstab"];
+        CommandLine[] commands =
+            ShellSteps.Sudo(Effect.ChangesHost, "swapoff -a", @"sed -i.bak -E 's/^([^#]\S*\s+\S+\s+swap\s)/#\1/' /etc/fstab");
 
         // The first line of /proc/swaps is the header.
         string[] lines = answer.Values("swap");

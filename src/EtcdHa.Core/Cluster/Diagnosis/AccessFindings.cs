@@ -30,10 +30,12 @@ internal static class AccessFindings
             error => new Finding(
                 PermissionDenied, Warning, null,
                 $"etcd authentication is enabled, and etcd refuses maintenance requests from the user {User}: {error}",
-                Proposals.Manual(
-                    "As etcd's root user, create the user if it does not exist, and give it the root role:"
-                    + ShellSteps.Command($"{etcdctl} user add {User}{noPassword}")
-                    + ShellSteps.Command($"{etcdctl} user grant-role {User} root"))));
+                Proposals.Shell(
+                    "Create the user if it does not exist, and give it the root role.", members: [],
+                    ShellSteps.Step(
+                        "As etcd's root user, run:",
+                        new CommandLine($"{etcdctl} user add {User}{noPassword}", Effect.ChangesCluster),
+                        new CommandLine($"{etcdctl} user grant-role {User} root", Effect.ChangesCluster)))));
     }
 
     public static IEnumerable<Finding> OfRoute(ClusterFacts facts) => facts.Tunneled.Count == 0
@@ -45,7 +47,7 @@ internal static class AccessFindings
         select new Finding(
             HostLocked, Info, null,
             $"the hosts are locked by {RunText.Describe(holder)}",
-            Proposals.Manual("Wait until that command has finished. The locks of a command that was killed expire within a minute."),
+            Proposals.Manual(Effect.Reads, "Wait until that command has finished. The locks of a command that was killed expire within a minute."),
             Unlock(facts).If(Questions.LocksRemain));
 
     private static Proposal Unlock(ClusterFacts facts)

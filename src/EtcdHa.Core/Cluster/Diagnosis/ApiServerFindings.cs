@@ -50,7 +50,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     /// <summary>Returns the commands that delete keys through etcd's gateway. The API server cannot delete what it cannot read.</summary>
     public static Message Deletion(EtcdTopology topology, EtcdMember member, IEnumerable<ObjectKey> keys) => ShellSteps.Step(
-        $"On {member}, delete the unreadable values from etcd:",
+        Effect.DeletesKeys, $"On {member}, run:",
         from key in keys
         let request = $$"""{"key":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Text))}}"}"""
         select $"curl -fsS {ShellSteps.TlsOptions(topology, member)} -d {PosixShell.Quote(request)} "
@@ -69,13 +69,13 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             yield return new(
                 ObjectsUnreadable, host.Stopped.Contains(StoppedControlPlane.Held) ? Info : Warning, host.Host,
                 $"{objects.Problem}, but no damaged value was found",
-                Proposals.Manual("Run kubectl get for that type to see the error. Check the encryption keys and conversion webhooks."));
+                Proposals.Manual(Effect.Reads, "Run kubectl get for that type to see the error. Check the encryption keys and conversion webhooks."));
             yield break;
         }
 
-        Proposal delete = Proposals.Manual(Deletion(facts.Topology, facts.View.Endpoint!, objects.Unreadable)).Discarding(
+        Proposal delete = Proposals.Shell("Delete the unreadable values from etcd.", members: [], Deletion(facts.Topology, facts.View.Endpoint!, objects.Unreadable)).Discarding(
             $"{string.Join(", ", objects.Unreadable)}, unless you have an older backup or the manifests", Questions.HasEarlierKeys);
-        Proposal check = Proposals.Manual("So many unreadable values usually have another cause than damage. Compare the API server's "
+        Proposal check = Proposals.Manual(Effect.Reads, "So many unreadable values usually have another cause than damage. Compare the API server's "
             + "encryption keys and its version with those that wrote them.");
         Proposal[] steps = objects.HasMany ? [check, delete.If(Questions.OthersAreReadable)] : [delete];
         yield return new(ObjectsUnreadable, Critical, host.Host, objects.Problem!, steps) { IsCause = true };
@@ -111,7 +111,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             const string NoLease = "Kubernetes has used this etcd, but no API server has written its lease in the last 15 seconds";
             yield return new(
                 CheckFailed, NotChecked, null, unlisted.Count > 0 ? $"{NoLease}. {claim}" : NoLease, list,
-                Proposals.Manual("Write 'controlPlane: []' in the topology file.").If(Questions.ClusterIsCopy));
+                Proposals.Manual(Effect.Reads, "Write 'controlPlane: []' in the topology file.").If(Questions.ClusterIsCopy));
         }
         else if (unlisted.Count > 0)
         {
@@ -158,7 +158,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             [
                 new(
                     CheckFailed, NotChecked, host.Host, $"it is unknown whether the API server works: {Answers.Problem}",
-                    Proposals.Manual($"Check the load on {host.Host}, and try kubectl there.").As(EtcdActionKind.Inspect)),
+                    Proposals.Manual(Effect.Reads, $"Check the load on {host.Host}, and try kubectl there.").As(EtcdActionKind.Inspect)),
             ],
             _ => OfWorking(),
         };
@@ -172,9 +172,9 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         bool isStoppedByRestore = host.Stopped.Contains(StoppedControlPlane.ForExternalRestore);
         if (!server.Exists && isExpected && !isStoppedByRestore)
         {
-            Proposal putBack = Starting(ShellSteps.Step(
-                $"On {host.Host}, find the control plane's manifests, and move them back to {EtcdTopology.DefaultManifestDirectory}:",
-                FileSearch.Command("kube-*.yaml*")));
+            Proposal putBack = OnHost(
+                $"Find the control plane's manifests, and move them back to {EtcdTopology.DefaultManifestDirectory}.",
+                ShellSteps.Sudo(Effect.Reads, FileSearch.Command("kube-*.yaml*"))) with { Effects = Effect.StartsControlPlane };
             yield return Broken($"{ApiServerFacts.Path} does not exist", putBack);
         }
     }
@@ -198,7 +198,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         {
             yield return OfExpiry() ?? new(
                 ApiServerNotReady, Warning, host.Host, $"the API server works, but kubectl with admin.conf does not: {error}",
-                Proposals.Manual($"Check {KubeadmNode.Folder}/admin.conf on {host.Host}, and the load balancer, virtual IP address or DNS "
+                Proposals.Manual(Effect.Reads, $"Check {KubeadmNode.Folder}/admin.conf on {host.Host}, and the load balancer, virtual IP address or DNS "
                     + "name of its server."));
         }
 
@@ -234,7 +234,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
         return new(
             ApiServerEndpointsWrong, Warning, host.Host, evidence,
-            Proposals.Manual($"Remove {host.Host} from controlPlane in the topology file.")
+            Proposals.Manual(Effect.Reads, $"Remove {host.Host} from controlPlane in the topology file.")
                 .If(Questions.OtherEtcdIsCurrent),
             Redirect());
     }
@@ -257,15 +257,19 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     {
         { OtherManifest: { } copy, Manifest: not null } => Broken(
             $"the kubelet may run {copy} instead of its manifest",
-            Starting(ShellSteps.Step(
-                $"On {host.Host}, move that file out of the folder:", $"mv -b -- {PosixShell.Word(copy)} {KubeadmNode.Folder}/",
-                "systemctl restart kubelet"))),
+            OnHost(
+                "Move that file out of the folder.",
+                [
+                    .. ShellSteps.Sudo(Effect.StartsControlPlane, $"mv -b -- {PosixShell.Word(copy)} {KubeadmNode.Folder}/"),
+                    ShellSteps.RestartKubelet,
+                ])),
         { Processes: [], IsKubeletRunning: false } => Broken(
             "neither it nor the kubelet is running",
-            Starting(ShellSteps.Step($"On {host.Host}, start the kubelet:", "systemctl enable --now kubelet")), ReadLog()),
+            OnHost("Start the kubelet.", ShellSteps.Sudo(Effect.MayStartPod | Effect.StartsControlPlane, "systemctl enable --now kubelet")),
+            ReadLog()),
         { Processes: [], Manifest: null } => Broken(
             $"{ApiServerFacts.Path} is invalid, or lacks --etcd-servers",
-            Starting($"Correct that file on {host.Host}. Do not leave a copy in its folder.")),
+            Proposals.Manual(Effect.StartsControlPlane, $"Correct that file on {host.Host}. Do not leave a copy in its folder.")),
         _ => null,
     };
 
@@ -280,7 +284,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         return new(
             ApiServerEndpointsWrong, Severity, host.Host,
             $"the API server does not work: --etcd-servers has no member, and {Endpoints} does not lead to this cluster ({result})",
-            Redirect(), Proposals.Manual("Repair the load balancer.").If(Questions.EndpointIsLoadBalancer))
+            Redirect(), Proposals.Manual(Effect.ChangesHost, "Repair the load balancer.").If(Questions.EndpointIsLoadBalancer))
         {
             IsCause = true,
         };
@@ -296,7 +300,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         ApiServerEndpoint first = Answers.Endpoints.MaxBy(endpoint => endpoint.Member is { } member && facts.IsHealthy(member))!;
         return Broken(
             $"its host cannot connect to any endpoint ({first.Url}: {first.Error})",
-            Proposals.Manual($"Allow connections from {host.Host} to {Endpoints} in all firewalls. etcd must listen there, and its server "
+            Proposals.Manual(Effect.ChangesHost, $"Allow connections from {host.Host} to {Endpoints} in all firewalls. etcd must listen there, and its server "
                 + "certificate must have that name or address as a SAN."));
     }
 
@@ -327,25 +331,35 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             return null;
         }
 
-        Proposal renew = Starting(ShellSteps.Step(
-            $"On {host.Host}, renew all of kubeadm's certificates, and restart the control plane:",
-            ["kubeadm certs renew all", .. KubeadmInstructions.RestartControlPlane]));
+        Proposal renew = OnHost("Renew all of kubeadm's certificates, and restart the control plane.", KubeadmInstructions.RenewAll);
         return Broken($"certificates have expired ({string.Join(", ", Answers.Expired)})", renew);
     }
 
     private Finding OfForbidden() => new(
         ApiServerNotReady, Severity, host.Host, $"the API server answers, but admin.conf has no permissions: {Answers.Problem}",
         Restart().If(Questions.DataWasReplaced),
-        Starting(ShellSteps.Step(
-            "On the host of kubeadm init, create it again:",
+        CreateRoleBinding().If(Questions.RoleBindingIsMissing));
+
+    private static Proposal CreateRoleBinding() => Proposals.Shell(
+        "Create it again.", members: [],
+        ShellSteps.Step(
+            Effect.ChangesObjects, "On the host of kubeadm init, run:",
             $"kubectl --kubeconfig {KubeadmNode.Folder}/super-admin.conf create clusterrolebinding kubeadm:cluster-admins "
-                + "--clusterrole cluster-admin --group kubeadm:cluster-admins")).If(Questions.RoleBindingIsMissing));
+                + "--clusterrole cluster-admin --group kubeadm:cluster-admins"));
 
     private Finding OfIntactPath()
     {
         string log = Answers.LastErrors.Length > 0 ? $". Its log: {Answers.LastErrors}" : "";
+        if (host.Objects is { Unreadable: [_, ..] } || facts.View.Alarms.Any())
+        {
+            return new(ApiServerNotReady, Severity, host.Host, $"the API server does not work: {Answers.Problem}{log}")
+            {
+                CausedBy = facts.View.Alarms.Any() ? AlarmActive : ObjectsUnreadable,
+            };
+        }
+
         Proposal start = server.Processes is []
-            ? Starting(ShellSteps.Step($"On {host.Host}, end the kubelet's delay between restarts:", "systemctl restart kubelet"))
+            ? OnHost("End the kubelet's delay between restarts.", ShellSteps.RestartKubelet) with { Effects = Effect.StartsControlPlane }
             : Restart();
         if (log.Length > 0)
         {
@@ -367,38 +381,32 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         string urls = host.Member is { } own && topology.ManagedBy == EtcdManager.Kubeadm
             ? own.ClientUrl(topology)
             : string.Join(',', topology.ClientUrls());
+        string edit = $"sed -i {PosixShell.Quote($"s|--etcd-servers=[^\" ]*|--etcd-servers={urls}|")} {ApiServerFacts.Path}";
         Proposal step = topology.ManagedBy == EtcdManager.EtcdHa
             ? facts.Commands.OnControlPlane(host, facts.Commands.UpdateApiServers().With("AllowOtherCluster", true))
-            : Starting(ShellSteps.Step(
-                $"On {host.Host}, correct the endpoints:",
-                $"sed -i {PosixShell.Quote($"s|--etcd-servers=[^\" ]*|--etcd-servers={urls}|")} {ApiServerFacts.Path}",
-                "systemctl restart kubelet"));
+            : OnHost("Correct the endpoints.", [.. ShellSteps.Sudo(Effect.ChangesHost, edit), ShellSteps.RestartKubelet]) with
+            {
+                Sequel = "If kubeadm's configuration has the wrong endpoints too, correct them there, or an upgrade brings them back.",
+            };
         if (Answers.Works == true || Answers.Endpoints.Any(endpoint => endpoint.IsOfCluster == false))
         {
             step = step.Discarding(
                 $"access to all objects that only the etcd at {Endpoints} has", Questions.KubernetesNeedsThisData.About(facts.PresentData));
         }
 
-        return Proposals.IfControlPlane(host, AfterData(step));
+        return Proposals.IfControlPlane(host, step with { Effects = Effect.StartsControlPlane });
     }
 
-    private Proposal Restart()
-        => Starting(ShellSteps.Step($"On {host.Host}, restart the control plane:", KubeadmInstructions.RestartControlPlane));
+    private Proposal Restart() => OnHost("Restart the control plane.", KubeadmInstructions.RestartControlPlane);
 
-    private Proposal ReadLog() => Proposals.Manual(ShellSteps.Step(
-        $"On {host.Host}, read the logs of the API server and the kubelet:",
-        ShellSteps.Shell("tail -n 20 /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log || :"),
-        "journalctl -u kubelet -n 20 --no-pager")).As(EtcdActionKind.Inspect).If(Questions.ApiServerStaysDown);
-
-    private Proposal Starting(Message task) => AfterData(Proposals.Manual(task));
-
-    // With fresh caches, the kubelets would stop every Pod that the wrong data lacks.
-    private Proposal AfterData(Proposal step) => facts switch
+    private Proposal ReadLog()
     {
-        { NeedsRollback: true } => step.Blocked("you must first decide which data the cluster keeps"),
-        _ when UnfinishedRule.IsRestoring(facts) => step.Blocked("the unfinished restore must be resumed or abandoned first"),
-        _ when host.Objects is { Unreadable: [_, ..] } => step.Blocked("the unreadable values must be deleted first"),
-        _ when facts.View.Alarms.Any() => step.Blocked("etcd's alarm must be resolved first"),
-        _ => step,
-    };
+        CommandLine[] commands = ShellSteps.Sudo(
+            Effect.Reads, ShellSteps.Shell("tail -n 20 /var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log || :"),
+            "journalctl -u kubelet -n 20 --no-pager");
+        return OnHost("Read the logs of the API server and the kubelet.", commands).As(EtcdActionKind.Inspect)
+            .If(Questions.ApiServerStaysDown);
+    }
+
+    private Proposal OnHost(string description, params IEnumerable<CommandLine> commands) => Proposals.Shell(description, [host], commands);
 }

@@ -99,7 +99,7 @@ internal static class BackupFindings
     private static Finding OfCopy(ClusterFacts facts, EtcdBackupScheduleHost host) => new Finding(
         BackupNotCopied, Warning, host.Member.Name, $"the host cannot copy its backups to other storage: {host.CopyError}",
         FollowUps.RetryBackupCopy(facts.Commands),
-        Proposals.Manual("Or fix the cause, and wait. The backup timer retries the copy at its next run."));
+        Proposals.Manual(Effect.ChangesHost, "Or fix the cause, and wait. The backup timer retries the copy at its next run."));
 
     private static Finding OfSchedule(ClusterFacts facts, EtcdBackupSchedule schedule)
     {
@@ -111,7 +111,8 @@ internal static class BackupFindings
             EtcdBackupScheduleState.Missing => new Finding(BackupMissing, Warning, null, evidence, register),
             _ => new Finding(
                 BackupMissing, Warning, null, evidence,
-                Proposals.Manual(ShellSteps.Step("Fix the cause, and then take a backup on the hosts:", "systemctl start etcdha-backup"))),
+                Proposals.Shell(
+                    Effect.ChangesHost, "Fix the cause, and then take a backup.", facts.Topology.Members, "systemctl start etcdha-backup")),
         };
     }
 }

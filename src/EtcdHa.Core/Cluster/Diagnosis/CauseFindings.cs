@@ -19,32 +19,19 @@ internal static class CauseFindings
         => host.Etcd is { HasExited: true, IsKubeletRunning: true } && facts.Causes.Of(host.Member) is { LastErrors.Length: > 0 };
 
     /// <summary>Reports the causes that keep a member down.</summary>
-    public static IEnumerable<Finding> Of(ClusterFacts facts) => All(facts)
+    public static IEnumerable<Finding> Of(ClusterFacts facts) => facts.Causes.Causes
         .Where(cause => cause.Stops.Count > 0 && !FollowsFromExpiry(facts, cause))
         .Select(cause => FindingOf(facts, cause, facts.HasQuorum ? Warning : Critical));
 
     /// <summary>Reports the faults that have not stopped a member yet.</summary>
     public static IEnumerable<Finding> OfHazards(ClusterFacts facts)
-        => All(facts).Where(cause => cause.Stops.Count == 0).Select(cause => FindingOf(facts, cause, Warning));
+        => facts.Causes.Causes.Where(cause => cause.Stops.Count == 0).Select(cause => FindingOf(facts, cause, Warning));
 
     public static IEnumerable<Finding> OfDamage(ClusterFacts facts) => facts.OwnHosts.SelectMany(host => OfDamage(facts, host));
 
     /// <summary>Checks whether a known cause keeps a member down.</summary>
-    public static bool IsExplained(ClusterFacts facts, EtcdMember member) => All(facts).Any(cause => cause.Stops.Contains(member.Name));
-
-    private static IEnumerable<HostCause> All(ClusterFacts facts)
-        => facts.OwnHosts.SelectMany(OfOtherManifests).Concat(facts.Causes.Causes);
-
-    private static IEnumerable<HostCause> OfOtherManifests(HostFacts host) =>
-        from path in host.OtherEtcdManifests.Take(5)
-        let result = ManifestCheck.OfOtherEtcd(host.Member, path)
-
-        // Without etcd.yaml, the other file is the member's only manifest.
-        where host.Etcd.Manifest is not null
-        select new HostCause(DuplicateManifest, host.Member, result.Finding, result.Remedy, result.Commands)
-        {
-            Stops = host.Etcd is { HasExited: true, IsKubeletRunning: true } ? [host.Member.Name] : [],
-        };
+    public static bool IsExplained(ClusterFacts facts, EtcdMember member)
+        => facts.Causes.Stopping(member) is not null || (facts.HostOf(member) is { } host && DuplicateManifestFindings.StopsEtcd(host));
 
     // The steps depend on the other members and on the backups, so they stay with the findings about the member and the quorum.
     private static IEnumerable<Finding> OfDamage(ClusterFacts facts, HostFacts host)
@@ -75,10 +62,10 @@ internal static class CauseFindings
     private static Finding FindingOf(ClusterFacts facts, HostCause cause, EtcdFindingSeverity severity)
     {
         EtcdMember member = cause.Member;
-        Proposal byHand = Proposals.Manual(ShellSteps.Step(cause.Remedy, cause.Commands), member);
+        Proposal byHand = Proposals.Manual(cause.Effects, cause.Remedy, member) with { Instructions = ShellSteps.Run(cause.Commands) };
         HostFacts? host = facts.HostOf(member);
         bool isDedicated = host is not null && HostKind.Of(facts.Topology) == HostKind.Dedicated;
-        Proposal configure = Proposals.StartKubelet(member) with { Description = $"Configure and start the kubelet on {member}." };
+        Proposal configure = Proposals.StartKubelet(member) with { Description = $"Configure and start the kubelet on {ShellSteps.Hosts}." };
 
         // An etcd that keeps being stopped may be running again when the command starts.
         if (cause.Id == CgroupDriverMismatch && facts.Topology.Members.Count < 3)
@@ -93,55 +80,40 @@ internal static class CauseFindings
         }
 
         Proposal renew = Proposals.OnMembers(
-            $"Issue new certificates for {member}.", "Update-EtcdCertificate", new(ClusterOperation.RenewCertificates, [member]));
+            $"Issue new certificates for {ShellSteps.Hosts}.", "Update-EtcdCertificate", new(ClusterOperation.RenewCertificates, [member]));
+        // A cmdlet that removes the cause also starts the member.
+        EtcdActionKind kind = cause.Stops.Count > 0 ? EtcdActionKind.Start : EtcdActionKind.Fix;
         IEnumerable<Proposal> steps = cause.Id switch
         {
             AddressMissing when host is not null => OfAddress(facts, cause, host),
-            PortBlocked => [Proposals.Manual(byHand.Description + "\netcd can take a minute to connect again.", member)],
+            PortBlocked => [byHand with { Sequel = "etcd can take a minute to connect again." }],
             PortInUse when cause.Commands.Count > 0 => [byHand.If(Questions.ProgramIsUnwanted)],
-
-            KubeletDown or CgroupDriverMismatch when cause.Commands.Count == 0 && isDedicated
-                => facts.FirstAllowed(configure, byHand),
+            KubeletDown or CgroupDriverMismatch when isDedicated && !byHand.Instructions.Effects.HasFlag(Effect.MayStartPod)
+                => [configure.As(kind).OrElse(byHand)],
             ImageNotPulled or ManifestInvalid or PodNotStarted when isDedicated && MemberFindings.CanResetManifest(facts, host!)
-                => [facts.Commands.InstallManifest(member)],
+                => [facts.Commands.InstallManifest(member).OrElse(byHand)],
 
             // The manifest is the topology's, so the next installation would undo a correction on the host.
             ManifestInvalid or ImageNotPulled when isDedicated && facts.AwaitsBootstrap(member)
-                => [byHand, .. MemberFindings.FinishInstallation(facts)],
-            PeerCertificateRejected when host is not null => facts.FirstAllowed(
-                Proposals.ReplaceCa(member).When(isDedicated && facts.TrustsStagedCa(host) == false),
-                (cause.NewAddress is { } source ? renew.With("AddSan", source) : renew).When(isDedicated && facts.IsCaKeyAvailable),
-                HostKind.Of(facts.Topology) == HostKind.KubernetesNode
-                    ? Proposals.Manual(new KubeadmInstructions(facts).Reissue(member, [KubeadmCertificates.PeerName]), member)
-                    : byHand),
+                => [byHand, .. facts.Commands.FinishInstallation()],
+            PeerCertificateRejected when host is not null =>
+            [
+                Proposals.ReplaceCa(member).As(kind).When(isDedicated && facts.TrustsStagedCa(host) == false)
+                    .OrElse((cause.NewAddress is { } source ? renew.With("AddSan", source) : renew).As(kind)
+                        .When(isDedicated && facts.IsCaKeyAvailable))
+                    .OrElse(facts.Commands.Reissue(member, [KubeadmCertificates.PeerName]))
+                    .OrElse(byHand),
+            ],
             _ => [byHand],
         };
 
-        // A closed port or a wrong clock keeps no process from starting. A repair or a restore may need any other cause to be removed too.
-        bool startsEtcd = cause is { Stops.Count: > 0, Id: not (PortBlocked or ClockWrong) };
-        if (startsEtcd && (UnfinishedRule.IsRestoring(facts) || facts.HoldsLostData(member) || !StartVerdict.HasUsableData(facts, member)))
-        {
-            return new(cause.Id, severity, member.Name, cause.Evidence, WithoutStart(facts, cause, host));
-        }
-
-        steps = steps.Select(step => startsEtcd && step.Kind == EtcdActionKind.Fix ? step.As(EtcdActionKind.Start) : step);
-        IEnumerable<EtcdMember> stopped = facts.Topology.Members.Where(one => cause.Stops.Contains(one.Name));
+        // A member that may not run stays down without this cause too. A closed port or a wrong clock keeps no process from starting.
+        bool staysDown = cause.Id is not (PortBlocked or ClockWrong) && !StartVerdict.MayRun(facts, member);
+        IEnumerable<EtcdMember> stopped = facts.Topology.Members.Where(one => !staysDown && cause.Stops.Contains(one.Name));
         return new(cause.Id, severity, member.Name, cause.Evidence, steps)
         {
             Stops = [.. stopped.Where(one => StartVerdict.HasUsableData(facts, one)).Select(one => one.Name)],
         };
-    }
-
-    private static Proposal WithoutStart(ClusterFacts facts, HostCause cause, HostFacts? host)
-    {
-        HostKind kind = HostKind.Of(facts.Topology);
-        string[] disable = kind.HasStaticPod ? [Proposals.MoveManifestAside] : facts.Commands.StopCommands(host?.Unit?.Name);
-        IEnumerable<string> commands = cause.Commands.Where(command => kind.HasStaticPod || command != kind.StartCommand(host?.Unit?.Name));
-        Proposal step = Proposals.Manual(
-            ShellSteps.Step($"On {cause.Member}, first keep etcd from starting with its present data:", disable)
-                + ShellSteps.Step(cause.Remedy, commands),
-            cause.Member);
-        return cause.Id == PortInUse ? step.If(Questions.ProgramIsUnwanted) : step;
     }
 
     private static IEnumerable<Proposal> OfAddress(ClusterFacts facts, HostCause cause, HostFacts host)
@@ -149,7 +121,7 @@ internal static class CauseFindings
         EtcdMember member = cause.Member;
         string address = cause.NewAddress ?? member.Address;
         Proposal change = facts.Topology.Members.Count == 1 && HostKind.Of(facts.Topology) == HostKind.KubernetesNode
-            ? Proposals.Manual(new KubeadmInstructions(facts).ChangeOnlyAddress(member, address), member)
+            ? Proposals.Shell("Move the node to its new address.", [member], new KubeadmInstructions(facts).ChangeOnlyAddress(member, address))
             : facts.Commands.Repair(member, (object?)cause.NewAddress ?? Proposals.NewHost);
 
         // The host has been changed already, and only the topology or etcd's member list has the old address.
@@ -158,10 +130,9 @@ internal static class CauseFindings
             return [facts.Commands.Refresh(), change.If(Questions.RefreshKeepsOldAddress)];
         }
 
-        Proposal giveBack = Proposals.Manual(
-            $"Give the host of {member} the address {member.Address} again, with a static configuration or a DHCP reservation. "
-                + ShellSteps.Step("Then run there:", HostKind.Of(facts.Topology).StartCommand(host.Unit?.Name)),
-            member);
+        Proposal giveBack = Proposals.Shell(
+            $"Give the host of {member} the address {member.Address} again, with a static configuration or a DHCP reservation.", [member],
+            ShellSteps.Step("Then run there:", HostKind.Of(facts.Topology).StartCommand(host.Unit?.Name)));
         return
         [
             giveBack.If(Questions.AddressIsFree.About(member.Address)),

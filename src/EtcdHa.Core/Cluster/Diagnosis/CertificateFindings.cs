@@ -29,8 +29,11 @@ internal static class CertificateFindings
             .Concat(facts.ControlPlane.SelectMany(host => host.Certificates).Select(c => c.NotAfter)).Append(OnPorts(facts)).Min();
     }
 
-    /// <param name="id">Selects the expired certificates or those that expire soon.</param>
-    public static IEnumerable<Finding> Of(ClusterFacts facts, EtcdFindingId id)
+    public static IEnumerable<Finding> OfExpired(ClusterFacts facts) => Of(facts, CertificateExpired);
+
+    public static IEnumerable<Finding> OfExpiring(ClusterFacts facts) => Of(facts, CertificateExpiring);
+
+    private static IEnumerable<Finding> Of(ClusterFacts facts, EtcdFindingId id)
     {
         EtcdFindingSeverity severity = id == CertificateExpired ? Critical : Warning;
         Placed[] due = [.. OnHosts(facts).Where(c => IdOf(facts, c.NotAfter) == id)];
@@ -80,21 +83,20 @@ internal static class CertificateFindings
             bool canRenew = facts.IsCaKeyAvailable && problems.All(p => p.Name != KubeadmCertificates.CaName)
                 && !MemberFindings.CanResetManifest(facts, host);
             Proposal renew = Proposals.OnMembers(
-                $"Issue new certificates for {host.Member}.", RenewCmdlet, new(ClusterOperation.RenewCertificates, [host.Member]));
+                $"Issue new certificates for {ShellSteps.Hosts}.", RenewCmdlet, new(ClusterOperation.RenewCertificates, [host.Member]));
             Proposal install = facts.Commands.InstallManifest(host.Member) with
             {
-                Description = $"Install the files of {host.Member} again. etcd keeps its data.",
+                Description = $"Install the files of {ShellSteps.Hosts} again. etcd keeps its data.",
             };
             string[] leaves = [.. problems.Select(p => p.Name).Intersect(KubeadmCertificates.LeafNames)];
             HostKind kind = HostKind.Of(facts.Topology);
-            Proposal reissue = Proposals.Manual(new KubeadmInstructions(facts).Reissue(host.Member, leaves), host.Member)
-                .When(kind == HostKind.KubernetesNode && problems.All(p => leaves.Contains(p.Name)));
+            Proposal reissue = facts.Commands.Reissue(host.Member, leaves).When(problems.All(p => leaves.Contains(p.Name)));
+            Proposal restore = Proposals.Manual(
+                Effect.ReplacesKeys, $"Restore the certificate files of {ShellSteps.Hosts} from a backup.", host.Member);
             yield return new Finding(
                 CertificateInvalid, Warning, host.Member.Name,
                 $"etcd cannot work with its certificate files ({string.Join("; ", problems.Select(p => p.Text))})",
-                facts.FirstAllowed(
-                    reissue, renew.When(canRenew), install.When(kind == HostKind.Dedicated),
-                    Proposals.Manual($"Restore the certificate files of {host.Member} from a backup.", host.Member)));
+                reissue.OrElse(renew.When(canRenew)).OrElse(install.When(kind == HostKind.Dedicated)).OrElse(restore));
         }
     }
 
@@ -116,8 +118,7 @@ internal static class CertificateFindings
         {
             yield return new Finding(
                 CertificateInvalid, Warning, null, $"the CA must be replaced before an upgrade: {string.Join("; ", ofCa)}",
-                facts.FirstAllowed(
-                    RotateCa(facts), Proposals.Manual("Replace the CA when all members are healthy and no operation is unfinished.")));
+                RotateCa(facts));
             yield break;
         }
 
@@ -129,36 +130,41 @@ internal static class CertificateFindings
                 .Select(same => $"{string.Join(", ", same)}: {same.Key}");
             yield return new Finding(
                 CertificateInvalid, Warning, member.Name, $"certificates must be replaced ({string.Join("; ", causes)})",
-                facts.FirstAllowed(
-                    renew.When(facts.IsCaKeyAvailable), Proposals.Manual("Have your CA issue new certificates.", members)));
+                renew.When(facts.IsCaKeyAvailable)
+                    .OrElse(Proposals.Manual(Effect.ReplacesKeys, "Have your CA issue new certificates.", members)));
         }
     }
 
     /// <summary>
-    /// Returns a finding if the quorum is unknown because the members refuse EtcdHa's own client certificate; otherwise null. A member that
-    /// is down refuses nothing, so a majority is enough.
+    /// Checks whether the quorum is unknown because the members refuse EtcdHa's own client certificate. A member that is down refuses
+    /// nothing, so a majority is enough.
     /// </summary>
-    public static Finding? OfRefusedClient(ClusterFacts facts)
+    public static bool IsClientRefused(ClusterFacts facts)
+        => QuorumRule.IsMajority(facts.Health.Count(h => h.IsClientRefused), facts.Topology.Members.Count)
+            && facts.Health.All(h => h.MemberId is null);
+
+    public static IEnumerable<Finding> OfRefusedClient(ClusterFacts facts)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
-        EtcdEndpointHealth[] refusals = [.. facts.Health.Where(h => h.IsClientRefused)];
-        if (!QuorumRule.IsMajority(refusals.Length, facts.Topology.Members.Count) || facts.Health.Any(h => h.MemberId is not null))
+        if (!IsClientRefused(facts) || !QuorumFindings.CanJudgeMembers(facts))
         {
-            return null;
+            return [];
         }
 
+        EtcdEndpointHealth[] refusals = [.. facts.Health.Where(h => h.IsClientRefused)];
         EtcdMember owner = facts.Topology.Members[0];
         string cause = facts.Staged.Leaves.GetValueOrDefault((owner.Name, Name)) is { } staged
             && GoCertificateRules.Problems(staged.Documents, isCaFile: false) is [var first, ..] ? first : refusals[0].Error;
         Proposal renew = Proposals.OnMembers("Renew the client certificate.", RenewCmdlet, new(ClusterOperation.RenewCertificates, [owner]))
             .With("Name", Name);
         Proposal replace = Proposals.Manual(
+            Effect.Reads,
             $"Put a client certificate that etcd accepts, and its key, in {owner}/pki/{Name}.crt and .key in the staging folder. "
             + $"The certificates directory on the host of {owner} may still have one.");
         Finding finding = new Finding(
             QuorumUnknown, Critical, null, $"the members refuse this computer's client certificate, {Name} of {owner}: {cause}",
-            facts.FirstAllowed(renew.When(facts.IsCaKeyAvailable), replace));
-        return finding with { Runbook = Runbooks.For(CertificateInvalid, facts.Topology) };
+            renew.When(facts.IsCaKeyAvailable).OrElse(replace));
+        return [finding with { Runbook = Runbooks.For(CertificateInvalid, facts.Topology) }];
     }
 
     // On a node, the finding about the member's host already has a certificate that expires. TrustFindings has further CAs.
@@ -186,8 +192,9 @@ internal static class CertificateFindings
         if (facts.Topology.ManagedBy != EtcdManager.EtcdHa)
         {
             return host.Member is { } node && facts.Topology.ManagedBy == EtcdManager.Kubeadm
-                ? Proposals.Manual(new KubeadmInstructions(facts).Reissue(node, [Name]))
-                : Proposals.Manual($"Replace that file on {host.Host}, with the tool that issued it. Then restart the API server.");
+                ? facts.Commands.Reissue(node, [Name])
+                : Proposals.Manual(
+                    Effect.ReplacesKeys, $"Replace that file on {host.Host}, with the tool that issued it. Then restart the API server.");
         }
 
         // A copy needs no CA key. The staging folder probably has the same unsupported certificate.

@@ -17,8 +17,8 @@ internal static class ClusterDiagnosis
         DiskErrorFindings.Of,
         DiskErrorFindings.OfRecordsAndBackups,
         ManifestFindings.Of,
-        SplitFindings.OfReturnedHosts,
         UnfinishedFindings.OfMigration,
+        DuplicateManifestFindings.OfStoppedMembers,
         CauseFindings.Of,
         CauseFindings.OfDamage,
         QuorumFindings.OfInstallation,
@@ -32,11 +32,12 @@ internal static class ClusterDiagnosis
         LocalStateFindings.Of,
         LocalStateFindings.OfSilentPeers,
         UnfinishedRestore.OfLeftovers,
-        facts => CertificateFindings.Of(facts, EtcdFindingId.CertificateExpired),
+        CertificateFindings.OfExpired,
         CertificateFindings.OfFiles,
         DataFindings.OfDataLoss,
         SplitFindings.OfUnremoved,
         DataFindings.OfConsistency,
+        CertificateFindings.OfRefusedClient,
         QuorumFindings.OfQuorumLoss,
         MemberFindings.Of,
         QuorumFindings.OfWrites,
@@ -47,7 +48,7 @@ internal static class ClusterDiagnosis
         DataFindings.OfDatabase,
         UnfinishedFindings.OfUpgrade,
         UnfinishedFindings.OfCaRotation,
-        facts => CertificateFindings.Of(facts, EtcdFindingId.CertificateExpiring),
+        CertificateFindings.OfExpiring,
         CertificateFindings.OfUnsupported,
         CertificateFindings.OfControlPlane,
         TrustFindings.Of,
@@ -64,15 +65,38 @@ internal static class ClusterDiagnosis
         DataFindings.OfCopies,
         DriftFindings.Of,
         ManifestFindings.OfUnknownSettings,
+        DuplicateManifestFindings.OfOtherMembers,
         CauseFindings.OfHazards,
         RecentLogFindings.Of,
         NotCheckedFindings.Of,
         AccessFindings.OfRoute,
     ];
 
-    public static IReadOnlyList<EtcdFinding> Of(ClusterFacts facts) => Planner.Plan(facts, facts.Failure is { } failure
-        ? [new(EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, null, failure, facts.Commands.WaitLonger())]
-        : Rules.SelectMany(rule => rule(facts)));
+    public static IReadOnlyList<EtcdFinding> Of(ClusterFacts facts) => Of(facts, Rules);
+
+    public static IReadOnlyList<EtcdFinding> Of(ClusterFacts facts, IEnumerable<Func<ClusterFacts, IEnumerable<Finding>>> rules)
+    {
+        if (facts.Failure is { } failure)
+        {
+            Finding failed = new(EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, null, failure, facts.Commands.WaitLonger());
+            return Planner.Plan(facts, [failed]);
+        }
+
+        List<Finding> findings = [];
+        foreach (Func<ClusterFacts, IEnumerable<Finding>> rule in rules)
+        {
+            try
+            {
+                findings.AddRange(rule(facts));
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                findings.Add(Finding.OfDefect($"the rule {rule.Method.DeclaringType?.Name}.{rule.Method.Name} has failed", e));
+            }
+        }
+
+        return Planner.Plan(facts, findings);
+    }
 
     public static EtcdClusterState StateOf(ClusterFacts facts, IReadOnlyList<EtcdFinding> findings)
     {

@@ -24,3 +24,11 @@ internal sealed record Condition(Question Question, IReadOnlyList<string> Subjec
 
     public override int GetHashCode() => Question.GetHashCode();
 }
+
+/// <summary>The conditions of a step, compared without regard to their order.</summary>
+internal sealed record ConditionSet(IReadOnlyList<Condition> Conditions)
+{
+    public bool Equals(ConditionSet? other) => other is not null && Conditions.ToHashSet().SetEquals(other.Conditions);
+
+    public override int GetHashCode() => Conditions.Count;
+}

@@ -12,6 +12,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class ControllerFindings
 {
     public static Proposal ListHosts => Proposals.Manual(
+        Effect.Reads,
         "List all control plane hosts under controlPlane in the topology file, and check that SSH works there. "
             + "Then run Get-EtcdCluster again.");
 
@@ -39,14 +40,14 @@ internal static class ControllerFindings
             Arguments = [("Resume", true), ("BackupPath", record?.SnapshotPath ?? "")],
             Request = new RestoreObjectsRequest(),
         };
-        Proposal abandon = Proposals.Manual(ShellSteps.Step(
+        string endRecord = OperationRecord.EndScript(OperationKind.ObjectRestore);
+        Proposal abandon = Proposals.Shell(
             "Abandon the restore. Kubernetes may then create empty claims for the workloads that are back, and restored values may still "
-                + $"need an old encryption key. On {Names(hosts)}, run:",
-            ShellSteps.Shell(pods.ManualStart), OperationRecord.EndScript(OperationKind.ObjectRestore)));
+                + "need an old encryption key.",
+            hosts, ShellSteps.Sudo(Effect.StartsControlPlane, ShellSteps.Shell(pods.ManualStart), endRecord));
         if (facts.Topology.ManagedBy != EtcdManager.Kubeadm)
         {
-            abandon = abandon.Noting(ShellSteps.Step(
-                $"Then, on {Proposals.Names(facts.Topology.Members)}:", OperationRecord.EndScript(OperationKind.ObjectRestore)));
+            abandon = abandon.Then(ShellSteps.Step(Effect.ChangesHost, $"Then, on {Proposals.Names(facts.Topology.Members)}:", endRecord));
         }
 
         string evidence = "a restore of objects is unfinished" + (record is null ? "" : $" ({record})")
@@ -78,15 +79,16 @@ internal static class ControllerFindings
     private static Finding? OfExternalRestore(ClusterFacts facts)
     {
         StoppedControlPlane pods = StoppedControlPlane.ForExternalRestore;
-        string hosts = Names(Listed(facts).Where(host => host.Stopped.Contains(pods)));
+        ControlPlaneCheck[] hosts = [.. Listed(facts).Where(host => host.Stopped.Contains(pods))];
         if (hosts.Length == 0 || (facts.Topology.ManagedBy == EtcdManager.Kubeadm && facts.Hosts.Any(host => host.IsControlPlaneStopped)))
         {
             return null;
         }
 
-        Proposal start = Proposals.Manual(ShellSteps.Step($"On {hosts}, start {pods}:", ShellSteps.Shell(pods.ManualStart)));
+        Proposal start =
+            Proposals.Shell($"Start {pods}.", hosts, ShellSteps.Sudo(Effect.StartsControlPlane, ShellSteps.Shell(pods.ManualStart)));
         return new Finding(
-            RestoreUnfinished, Critical, null, $"a restore has stopped {pods} on {hosts}",
+            RestoreUnfinished, Critical, null, $"a restore has stopped {pods} on {Names(hosts)}",
             UnfinishedRestore.Of(facts) is null ? start : start.Blocked("the restore must be resumed or abandoned first"));
     }
 }

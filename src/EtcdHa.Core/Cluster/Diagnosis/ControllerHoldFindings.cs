@@ -24,14 +24,17 @@ internal static class ControllerHoldFindings
         string evidence = $"{Pods} are stopped on {Names(held)} for the restore of a salvaged backup"
             + (free.Length > 0 ? $", but not on {Names(free)}" : ", so Kubernetes creates no Pods");
         ControlPlaneCheck host = ApiServerFindings.Listing(held) ?? held[0];
-        Proposal retain = Proposals.Manual(ShellSteps.Step(
-            $"On {host.Host}, set all volumes to Retain, so that a lost claim cannot cost its storage. Note their present policies:",
-            $"{ShellSteps.Kubectl} get pv",
-            ShellSteps.Shell($"{ShellSteps.Kubectl} get pv -o name | xargs -r {ShellSteps.Kubectl} patch "
-                + "-p \"spec: {persistentVolumeReclaimPolicy: Retain}\"")));
-        Proposal fill = Proposals.Manual("Bring back the missing claims, owners and other objects with Compare-EtcdSnapshot and "
-            + "Restore-EtcdObject. That does not start the controllers.").If(Questions.OlderBackupExists);
-        Proposal stop = Proposals.Manual(ShellSteps.Step($"On {Names(free)}, stop them too:", ShellSteps.Shell(Pods.ManualStop)))
+        string patch = $"{ShellSteps.Kubectl} patch -p \"spec: {{persistentVolumeReclaimPolicy: Retain}}\"";
+        Proposal retain = Proposals.Shell(
+            "Set all volumes to Retain, so that a lost claim cannot cost its storage. Note their present policies.", [host],
+            ShellSteps.Sudo(
+                Effect.ChangesObjects, $"{ShellSteps.Kubectl} get pv",
+                ShellSteps.Shell($"{ShellSteps.Kubectl} get pv -o name | xargs -r {patch}")));
+        Proposal fill = Proposals.Manual(
+            Effect.ChangesObjects,
+            "Bring back the missing claims, owners and other objects with Compare-EtcdSnapshot and Restore-EtcdObject. That does not "
+                + "start the controllers.").If(Questions.OlderBackupExists);
+        Proposal stop = Proposals.Shell("Stop them there too.", free, ShellSteps.Sudo(Effect.ChangesHost, ShellSteps.Shell(Pods.ManualStop)))
             .If(Questions.HoldWasNotEnded).When(free.Length > 0);
         Proposal[] protecting = [retain.When(host.Objects?.VolumesAtRisk != 0), fill];
         string? outage = facts.HasQuorum && !UnfinishedRule.IsRestoring(facts) ? null : "etcd must serve the restored data first";
@@ -56,11 +59,11 @@ internal static class ControllerHoldFindings
 
     private static Proposal End(ClusterFacts facts, ControlPlaneCheck[] held)
     {
-        Proposal end = Proposals.Manual(ShellSteps.Step($"End the hold. On {Names(held)}, run:", ShellSteps.Shell(Pods.ManualStart)));
+        Proposal end = Proposals.Shell("End the hold.", held, ShellSteps.Sudo(Effect.StartsControlPlane, ShellSteps.Shell(Pods.ManualStart)));
         if (Recording(facts) is [_, ..] members)
         {
-            end = end.Noting(
-                ShellSteps.Step($"Then, on {Proposals.Names(members)}:", OperationRecord.EndScript(OperationKind.ControllerHold)));
+            string endRecord = OperationRecord.EndScript(OperationKind.ControllerHold);
+            end = end.Then(ShellSteps.Step(Effect.ChangesHost, $"Then, on {Proposals.Names(members)}:", endRecord));
         }
 
         end = end with { Sequel = "Then restart the kubelet on every worker node, and the Pods of operators. They cache the old data." };

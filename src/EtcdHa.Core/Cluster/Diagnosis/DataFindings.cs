@@ -15,10 +15,9 @@ internal static class DataFindings
     private const double QuotaWarningRatio = 0.8;
 
     /// <summary>Returns the database that is closest to its quota; null if no member reported a size.</summary>
-    public static (long Size, long Quota, long? InUse)? Fullest(ClusterFacts facts) => facts.Health.Where(h => h.DbSize is not null)
-        .Select(h => ((long Size, long Quota, long?)?)(
-            h.DbSize!.Value, h.DbSizeQuota ?? QuotaOf(facts, h.Member ?? facts.Topology.Members[0]), h.DbSizeInUse))
-        .MaxBy(db => (double)db!.Value.Size / db.Value.Quota);
+    public static DatabaseUse? Fullest(ClusterFacts facts) => facts.Health.Where(h => h.DbSize is not null)
+        .Select(h => new DatabaseUse(h.Member, h.DbSize!.Value, h.DbSizeQuota ?? QuotaOf(facts, h.Member), h.DbSizeInUse))
+        .MaxBy(database => (double)database.Size / database.Quota);
 
     /// <summary>Returns the number of Raft entries that the slowest member has not applied yet; null if unknown.</summary>
     public static ulong? Lag(ClusterFacts facts)
@@ -43,9 +42,12 @@ internal static class DataFindings
             string evidence = facts.Break?.Evidence ?? (isAlone
                 ? $"{facts.View.Endpoint} is its only member, although it has never removed one, and no other reachable node has data"
                 : $"{facts.CopyAhead} {(facts.CopyAhead?.Damaged is { Revision: null } ? "is damaged" : "has a higher revision")}");
+
+            // The evidence of a break has the present revision.
+            string present = facts.Break is null ? $". It now has {facts.PresentData}" : "";
             yield return new Finding(
                 ClusterDataLost, Critical, null,
-                $"the cluster may have lost data: {evidence}. It now has {facts.PresentData}{ExpiryWarning(facts)}",
+                $"the cluster may have lost data: {evidence}{present}{ExpiryWarning(facts)}",
                 facts.ListVerdict.Is(MemberListDoubt.MayBeIncomplete) ? steps.Select(facts.Commands.IfNoOtherMember) : steps)
             {
                 Hold = new("you must choose the data first", EtcdActionKind.Backup),
@@ -105,7 +107,8 @@ internal static class DataFindings
             yield return new Finding(
                 DataInconsistent, Critical, null,
                 $"{Proposals.Names(disputed)} have different data, and no majority is known to be correct",
-                Proposals.Manual("Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member.", disputed),
+                Proposals.Manual(
+                    Effect.Reads, "Do not repair or restart any member. Back up each member with Backup-EtcdCluster -Member.", disputed),
                 facts.Commands.Restore("", new([]) { Survivor = RequestArguments.ChosenMember }, replacesRunning: true)
                     .After("Restore the cluster from the data of that member.")
                     .Discarding(
@@ -153,29 +156,36 @@ internal static class DataFindings
                 AlarmActive, Critical, null, $"the alarm {alarm} is active, so the cluster rejects writes", proposals);
         }
 
-        if (Fullest(facts) is var (size, quota, inUse) && size >= QuotaWarningRatio * quota && !alarms.Contains("NOSPACE"))
+        if (Fullest(facts) is var (fullest, size, quota, inUse) && size >= QuotaWarningRatio * quota && !alarms.Contains("NOSPACE"))
         {
             Proposal defragment = commands.Defragment("Defragment the databases.", isOffline: false)
                 .With("MinimumFreePercent", "0").With("MinimumFree", "0");
             yield return new Finding(
-                DatabaseNearQuota, Warning, null, $"a database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota",
-                facts.FirstAllowed(defragment.When(inUse < QuotaWarningRatio * quota), raiseQuota).Append(listUsage));
+                DatabaseNearQuota, Warning, fullest?.Name,
+                $"the database uses {EtcdHealthText.Size(size)} of its {EtcdHealthText.Size(quota)} quota",
+                defragment.When(inUse < QuotaWarningRatio * quota).OrElse(raiseQuota), listUsage);
         }
 
         if (facts.HasQuorum && Lag(facts) is { } lag and >= MaxLag)
         {
-            yield return new Finding(
-                MemberLagging, Warning, null, $"a member is {lag} entries behind",
-                Proposals.Measure);
+            EtcdMember? slowest = facts.Health.MinBy(h => h.RaftAppliedIndex ?? h.RaftIndex)?.Member;
+            yield return new Finding(MemberLagging, Warning, slowest?.Name, $"the member is {lag} entries behind", Proposals.Measure);
         }
     }
 
     // The topology counts only if the host was not inspected, because it may have a quota that has not been applied yet.
-    private static long QuotaOf(ClusterFacts facts, EtcdMember member)
-        => facts.HostOf(member)?.Etcd.Quota ?? EtcdQuota.Of(facts.Topology, member);
+    private static long QuotaOf(ClusterFacts facts, EtcdMember? member)
+    {
+        member ??= facts.Topology.Members[0];
+        return facts.HostOf(member)?.Etcd.Quota ?? EtcdQuota.Of(facts.Topology, member);
+    }
 
     private static string ExpiryWarning(ClusterFacts facts)
         => facts.OwnHosts.Select(host => host.AppliedSettings.Schedule).Append(facts.Topology.BackupSchedule).Any(s => s?.Copy is not null)
             ? ". The timer goes on copying backups, so suspend the expiry of the off-site copies until you have decided"
             : "";
 }
+
+/// <summary>The size of a database, its quota and its used part, in bytes.</summary>
+/// <param name="Member">Null for a member that the topology lacks.</param>
+internal sealed record DatabaseUse(EtcdMember? Member, long Size, long Quota, long? InUse);

@@ -35,18 +35,17 @@ internal static class DiskErrorFindings
         select new Finding(
             EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, host.Member.Name,
             $"the host may have backups or records of the cluster's history that this status lacks, because {files}",
-            Proposals.Manual(ReadKernelLog(host.Member), host.Member).As(EtcdActionKind.Inspect));
+            ReadKernelLog(host.Member).As(EtcdActionKind.Inspect));
 
-    private static Message ReadKernelLog(EtcdMember member) => ShellSteps.Step(
-        $"On {member}, read the kernel log, and fix any fault of the storage:", "journalctl -k -p warning -n 30 --no-pager");
+    private static Proposal ReadKernelLog(EtcdMember member) => Proposals.Shell(
+        Effect.Reads, "Read the kernel log, and fix any fault of the storage.", [member], "journalctl -k -p warning -n 30 --no-pager");
 
     private static IEnumerable<Proposal> Steps(ClusterFacts facts, HostFacts host, ReadFailure failure)
     {
         EtcdMember member = host.Member;
-        Message readLog = ReadKernelLog(member);
         if (facts.IsHealthy(member))
         {
-            return StopServing(facts, member).Prepend(Proposals.Manual(readLog, member).As(EtcdActionKind.Inspect));
+            return StopServing(facts, member).Prepend(ReadKernelLog(member).As(EtcdActionKind.Inspect));
         }
 
         // etcd stays stopped after a reboot too, because it would start empty if the disk did not come back.
@@ -57,8 +56,9 @@ internal static class DiskErrorFindings
             + CommandText.Status(facts.Topology, facts.Staged.Path);
         return
         [
-            Proposals.Manual(readLog + stop + Check(failure.FileSystem), member) with { Sequel = start },
+            ReadKernelLog(member).Then(stop + Check(failure.FileSystem)) with { Sequel = start },
             Proposals.Manual(
+                Effect.ChangesHost,
                 $"Replace the disk of {member} while etcd is stopped, or turn the host off. Get-EtcdCluster then shows the next steps.",
                 member).If(Questions.CauseRemains),
         ];
@@ -72,7 +72,7 @@ internal static class DiskErrorFindings
             Sequel = "Get-EtcdCluster then shows how to check the file system.",
         };
         Proposal withOutage = stop.AllowingQuorumLoss().After("Take a backup with Backup-EtcdCluster.");
-        return facts.FirstAllowed(stop, withOutage.If(Questions.OutageIsAcceptable));
+        return [stop.OrElse(withOutage.If(Questions.OutageIsAcceptable))];
     }
 
     // "mount -o remount,rw" succeeds after an ext4 error, and changes nothing. For XFS and Btrfs, fsck does nothing.
@@ -80,11 +80,12 @@ internal static class DiskErrorFindings
     {
         if (disk is not { Type: "ext3" or "ext4", MountPoint: not ("/" or "/var" or "/var/lib") })
         {
-            return ShellSteps.Step("Reboot the host. If the error stays, repair the file system from a rescue system:", "systemctl reboot");
+            return ShellSteps.Step(
+                Effect.ChangesHost, "Reboot the host. If the error stays, repair the file system from a rescue system:", "systemctl reboot");
         }
 
         return ShellSteps.Step(
-            "Check the file system. If it is busy, reboot the host instead:",
+            Effect.ChangesHost, "Check the file system. If it is busy, reboot the host instead:",
             $"umount -- {Word(disk.MountPoint)}", $"e2fsck -f -p -- {Word(disk.Device)}", $"mount -- {Word(disk.MountPoint)}");
     }
 }

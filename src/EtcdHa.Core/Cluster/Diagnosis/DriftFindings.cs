@@ -75,7 +75,7 @@ internal static class DriftFindings
             Proposals.FindCause(host.Member),
             facts.Commands.OnCluster("Upgrade the other members too.", "Update-EtcdCluster", ClusterOperation.Upgrade)
                 .With("EtcdVersion", $"{host.Version}").If(Questions.MemberWasUpgraded.About(host.Member)),
-            Proposals.Manual($"Set the image in {MemberSteps.ManifestPath} on {host.Member} to {image}.", host.Member)
+            Proposals.Manual(Effect.CorrectsSettings, $"Set the image in {MemberSteps.ManifestPath} on {host.Member} to {image}.", host.Member)
                 .If(Questions.ChangeIsUnwanted),
         ];
     }
@@ -125,6 +125,7 @@ internal static class DriftFindings
         {
             bool isPlanned = facts.Drift?.Steps.Any(step => step.Member?.Name == file.Member.Name && step.Target == file.Path) == true;
             Proposal byHand = Proposals.Manual(
+                Effect.ChangesHost,
                 file.IsExpected ? $"Correct {file.Path} on {file.Member}." : $"Delete {file.Path} on {file.Member} if it is not needed.",
                 file.Member);
             yield return new Finding(
@@ -146,10 +147,10 @@ internal static class DriftFindings
     [
         .. Difference(
             facts, "the kubelet version", facts.OwnHosts, host => host.Kubelet?.Version,
-            Proposals.Manual("Install the same kubelet version on all hosts, one host at a time.")),
+            Proposals.Manual(Effect.ChangesHost, "Install the same kubelet version on all hosts, one host at a time.")),
         .. facts.OwnHosts.GroupBy(host => host.Image).SelectMany(hosts => Difference(
             facts, $"the digest of {hosts.Key}", hosts, host => host.ImageDigest?.Digest,
-            Proposals.Manual("Pull the same image on all hosts, or pin its digest in the topology."))),
+            Proposals.Manual(Effect.ChangesHost, "Pull the same image on all hosts, or pin its digest in the topology."))),
     ];
 
     // Only the operator knows whether the topology or the hosts are correct.

@@ -35,8 +35,11 @@ internal static class ErrorProposals
 
     /// <summary>Returns the command and the manual task that resolve an error about a member.</summary>
     public static IEnumerable<Proposal> Resolve(ClusterFacts facts, EtcdHaException error, EtcdMember member)
-        => CommandsFor(facts, error).Append(Proposals.Manual(error.Advice, member));
+        => CommandsFor(facts, error).Append(Proposals.Manual(EffectOfAdvice(error), error.Advice, member));
 
     public static IEnumerable<Proposal> CommandsFor(ClusterFacts facts, EtcdHaException error)
         => For(error) is { } command ? [command(facts.Commands)] : [];
+
+    // The other errors about a next start leave the choice of the data to the operator, and advise no single change.
+    private static Effect EffectOfAdvice(EtcdHaException error) => error.Id == ForceNewClusterSet ? Effect.CorrectsSettings : Effect.Reads;
 }

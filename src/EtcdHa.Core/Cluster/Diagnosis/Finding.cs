@@ -10,6 +10,9 @@ internal sealed record Finding
         Id = id;
         Severity = severity;
         Members = member is null ? [] : [member];
+
+        // An error about a host starts with its name, which the views already show.
+        evidence = evidence.StartsWith($"{member}: ", StringComparison.Ordinal) ? evidence[$"{member}: ".Length..] : evidence;
         Evidence = TerminalText.Line(AsEvidence(evidence), TerminalText.MaxSentence);
         Steps = [.. steps];
     }
@@ -39,8 +42,12 @@ internal sealed record Finding
     /// <summary>Null for the runbook of the ID.</summary>
     public string? Runbook { get; init; }
 
-    /// <summary>Set by the planner.</summary>
+    /// <summary>The planner sets it for a symptom. A rule sets it for an expected effect of another finding's subject.</summary>
     public EtcdFindingId? CausedBy { get; init; }
+
+    /// <summary>Reports an exception in the diagnosis itself, which must cost no other finding.</summary>
+    public static Finding OfDefect(string consequence, Exception error) => new(
+        EtcdFindingId.CheckFailed, EtcdFindingSeverity.NotChecked, null, $"{consequence}, because of a defect in EtcdHa: {error.Message}");
 
     /// <summary>Removes the end of an error message that makes sense only if a command was refused.</summary>
     public static string AsEvidence(string text) => text.Replace(" Nothing was changed.", "", StringComparison.Ordinal).TrimEnd('.');

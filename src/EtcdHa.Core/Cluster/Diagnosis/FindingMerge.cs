@@ -1,55 +1,58 @@
-using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Safety;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>Makes one finding, with one procedure, of the same fault on several hosts.</summary>
+/// <summary>Makes one procedure of the same remedy on several hosts, and one finding of the same observation.</summary>
 internal static class FindingMerge
 {
-    /// <summary>Symptoms stay apart, because each may have another cause.</summary>
-    public static IEnumerable<Finding> Of(IEnumerable<Finding> findings) =>
-        from finding in findings
-        let fault = finding.Members is [var host] && !finding.IsSymptom ? Naming(finding.Evidence, host, "*") : (object)finding
-        group finding by (finding.Id, finding.Severity, finding.Stops.Count > 0 && finding.Members.Count > 0 ? "" : fault) into same
-        select same.Count() == 1 ? same.First() : Merge([.. same]);
-
-    private static Finding Merge(Finding[] same)
+    /// <param name="findings">Their steps have been checked, each for its own host.</param>
+    public static IEnumerable<Finding> Of(ClusterFacts facts, IReadOnlyList<Finding> findings)
     {
-        IGrouping<string, string>[] evidence =
-            [.. same.GroupBy(finding => finding.Evidence, finding => string.Join(", ", finding.Members))];
-        return same[0] with
+        ILookup<(EtcdFindingId, object), Proposal> sameSteps = findings.Where(CanMerge)
+            .SelectMany(finding => finding.Steps.Where(CanMerge), (finding, step) => (finding.Id, Step: step))
+            .ToLookup(one => (one.Id, KeyOf(one.Step)), one => one.Step);
+
+        return findings.Select(WithMergedSteps).GroupBy(KeyOf).Select(same => Merge([.. same]));
+
+        Finding WithMergedSteps(Finding finding) => !CanMerge(finding) ? finding : finding with
         {
-            Members = [.. same.SelectMany(finding => finding.Members).Distinct()],
-            Stops = [.. same.SelectMany(finding => finding.Stops).Distinct()],
-            Evidence = evidence.Length == 1
-                ? evidence[0].Key
-                : string.Join("; ", evidence.Select(hosts => $"{hosts.Key} ({string.Join(", ", hosts.Distinct())})")),
-            Steps = [.. same.SelectMany(finding => finding.Steps).GroupBy(KeyOf).Select(Merge).OrderBy(step => step.DataLoss.Length > 0)],
+            Steps = [.. finding.Steps.Select(step => CanMerge(step) ? Merge(facts, step, sameSteps[(finding.Id, KeyOf(step))]) : step)],
         };
     }
 
-    // A membership change takes one member at a time.
-    private static object KeyOf(Proposal step)
-        => step is { Members: [var member], Request: not MembershipRequest, DataLoss: "", Arguments: [] }
-        ? (step.Cmdlet, step.Helps, step.Blocker, string.Concat(step.Conditions.Select(StepText.Of)), Naming(step.Description, member, "*"))
-        : step;
+    // Each symptom may have another cause.
+    private static bool CanMerge(Finding finding) => finding.Members.Count > 0 && !finding.IsSymptom;
 
-    private static Proposal Merge(IEnumerable<Proposal> same)
+    // What is safe for one member may cost the quorum for several.
+    private static bool CanMerge(Proposal step)
     {
-        Proposal first = same.First();
-        EtcdMember[] members = [.. same.SelectMany(step => step.Members).Distinct()];
-        return members.Length == first.Members.Count ? first : first with
-        {
-            Members = members,
-            Description = Naming(first.Description, first.Members[0], Proposals.Names(members)),
-            Request = first.Request is null ? null : first.Request with { Targets = members },
-        };
+        bool takesOneMember = step.Kind == EtcdActionKind.Stop || step.Request is MembershipRequest or RestartRequest;
+        return step is { Members.Count: 1, DataLoss: "", Arguments: [], Manifest: null } && !takesOneMember;
     }
 
-    // Commands stay as they are, so steps whose commands name their host do not merge.
-    private static Message Naming(Message text, EtcdMember member, string names)
-        => text.WithProse((line, _) => Naming(line, member.Name, names));
+    private static object KeyOf(Finding finding)
+        => CanMerge(finding) ? (finding.Id, finding.Severity, finding.IsCause, finding.CausedBy, finding.Evidence) : finding;
 
-    private static string Naming(string text, string host, string names)
-        => Regex.Replace(text, $@"(?<![\w/.-]){Regex.Escape(host)}(?![\w/-]|\.\w)", _ => names);
+    private static object KeyOf(Proposal step) => (
+        step.Cmdlet, step.Kind, step.Request?.MayLoseQuorum, step.Effects, step.Description, step.Instructions, step.Sequel, step.Blocker,
+        new ConditionSet(step.Conditions));
+
+    private static Finding Merge(Finding[] same) => same[0] with
+    {
+        Members = [.. same.SelectMany(finding => finding.Members).Distinct()],
+        Stops = [.. same.SelectMany(finding => finding.Stops).Distinct()],
+        Steps = same.Length == 1 ? same[0].Steps : [.. same.SelectMany(finding => finding.Steps).OrderBy(step => step.DataLoss.Length > 0)],
+    };
+
+    private static Proposal Merge(ClusterFacts facts, Proposal step, IEnumerable<Proposal> same)
+    {
+        EtcdMember[] members = [.. same.SelectMany(one => one.Members).Distinct()];
+        if (members.Length == 1)
+        {
+            return step;
+        }
+
+        Proposal merged = step with { Members = members, Request = step.Request is null ? null : step.Request with { Targets = members } };
+        return StepCheck.Of(facts, merged) is [var only] && only.Blocker == step.Blocker ? only : step;
+    }
 }

@@ -4,6 +4,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -35,7 +36,8 @@ internal static class HostFindings
             DiskSpaceLow, host.FreeBytes < MinimumFreeBytes ? Critical : Warning, host.Member.Name,
             $"the file system of {directory} has {EtcdHealthText.Size(host.FreeBytes!.Value)} free; "
                 + $"etcd needs {EtcdHealthText.Size(needed)}",
-            Proposals.Manual($"Free up disk space on the host of {host.Member}. Do not delete {directory}/member.", host.Member));
+            Proposals.Manual(
+                Effect.ChangesHost, $"Free up disk space on {ShellSteps.Hosts}. Do not delete {directory}/member.", host.Member));
 
     public static IEnumerable<Finding> OfSettings(ClusterFacts facts)
     {
@@ -44,7 +46,7 @@ internal static class HostFindings
             .. facts.OwnHosts.SelectMany(host => OfHost(facts, host)),
             .. facts.ForcingNewCluster.Where(m => facts.HostOf(m) is null).Select(m => new Finding(
                 DangerousSetting, Warning, m.Name, "etcd runs with --force-new-cluster and will remove all other members at its next start",
-                Proposals.Manual($"Remove --force-new-cluster from the manifest of {m}.", m))),
+                Proposals.Manual(Effect.CorrectsSettings, $"Remove --force-new-cluster from the manifest of {m}.", m))),
         ];
     }
 
@@ -70,37 +72,47 @@ internal static class HostFindings
         bool isHealthy = facts.IsHealthy(member);
         Proposal Reinstall() => facts.Commands.InstallManifest(member).When(isHealthy && host.Etcd.IsKubeletRunning) with
         {
-            Description = $"Install the manifest that the topology describes on {member}.",
+            Description = $"Install the manifest that the topology describes on {ShellSteps.Hosts}.",
         };
 
         // An unhealthy member whose data is unavailable has its own finding, and so has a fault of the disk.
         bool isManaged = facts.Topology.ManagedBy == EtcdManager.EtcdHa;
         NextStartRule.Check check = isManaged ? NextStartRule.Refusal : NextStartRule.ForceNewCluster;
-        if (check(host.HostName, facts.Topology, member, host.Etcd) is { } danger
+        if (check(member.Name, facts.Topology, member, host.Etcd) is { } danger
             && danger.Id is not (EtcdError.DataDirectoryNotMounted or EtcdError.DataDirectoryUnreadable)
             && !host.Etcd.KeepsDataInContainer
             && (isHealthy || NextStartRule.DataUnavailable(host.HostName, facts.Topology, member, host.Etcd) is null))
         {
-            IEnumerable<Proposal> remedy = ErrorProposals.Resolve(facts, danger, member);
+            Proposal[] remedy = [.. ErrorProposals.Resolve(facts, danger, member)];
             yield return new Finding(
                 DangerousSetting, Warning, member.Name, danger.Message,
-                danger.Id == EtcdError.ForceNewClusterSet ? facts.FirstAllowed([Reinstall(), .. remedy]) : remedy);
+                danger.Id == EtcdError.ForceNewClusterSet ? [Reinstall().OrElse(remedy[0])] : remedy);
+        }
+
+        bool changesData = host is { Etcd: { IsRunning: true, Manifest: { } manifest, KeepsDataInContainer: false }, OtherEtcdManifests: [] }
+            && !host.Etcd.KeepsItsData(manifest, facts.Topology);
+        if (changesData && !isManaged && host.Etcd.MissingMount is null)
+        {
+            string next = host.Etcd.DataDirectoryOf(host.Etcd.Manifest!)!;
+            string task = $"In {MemberSteps.ManifestPath} on {member}, set the hostPath of the data volume back to the directory in use.";
+            yield return new Finding(
+                DangerousSetting, Warning, member.Name, $"etcd does not use the data in {next}, but its manifest would start it from there",
+                Proposals.Manual(Effect.ChangesHost, task, member).If(Questions.PresentDataIsCorrect.About(facts.PresentData)));
         }
 
         if (isHealthy && !host.Etcd.IsKubeletRunning && facts.Topology.ManagedBy != EtcdManager.Systemd)
         {
             yield return new Finding(
                 KubeletDown, Warning, member.Name, "the kubelet is not running, so etcd would not be restarted after a failure",
-                facts.FirstAllowed(
-                    Proposals.StartKubelet(member),
-                    Proposals.Manual(ShellSteps.Step($"On {member}, start the kubelet:", "systemctl start kubelet"), member)));
+                Proposals.StartKubelet(member).When(isManaged)
+                    .OrElse(Proposals.Shell(Effect.MayStartPod, "Start the kubelet.", [member], "systemctl start kubelet")));
         }
 
         if (host.Etcd is { IsKubeletDisabled: true, Manifest: not null } && !facts.Causes.Has(KubeletDown, member))
         {
             yield return new Finding(
                 KubeletDown, Warning, member.Name, "the kubelet is disabled, so etcd would not start after a reboot",
-                Proposals.Manual(ShellSteps.Step($"On {member}, enable the kubelet:", "systemctl enable kubelet"), member));
+                Proposals.Shell(Effect.ChangesHost, "Enable the kubelet.", [member], "systemctl enable kubelet"));
         }
 
         EtcdCommandLine? settings = host.Etcd.Settings;

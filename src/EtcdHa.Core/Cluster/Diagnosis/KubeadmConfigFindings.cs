@@ -84,14 +84,16 @@ internal static class KubeadmConfigFindings
             }
 
             const string Aside = KubeadmNode.Folder + "/control-plane.unused";
-            Proposal separate = Proposals.Manual(ShellSteps.Step(
-                $"Run kubeadm init on another host, as the kubeadm guide requires. Do not run kubeadm reset on {member}, because that "
-                    + $"removes its etcd too. On {member}, move the control plane aside:",
-                $"mkdir -p {Aside}", ShellSteps.Shell($"cd {KubeadmNode.Folder} && mv manifests/kube-*.yaml kubelet.conf {Aside}")));
-            Proposal share = Proposals.Manual(ShellSteps.Step(
-                $"On {member}, give the kubelet kubeadm's configuration. It keeps running etcd:",
+            Proposal separate = Proposals.Shell(
+                Effect.ChangesHost,
+                $"Move the control plane aside, and run kubeadm init on another host, as the kubeadm guide requires. Do not run kubeadm "
+                    + $"reset on {member}, because that removes its etcd too.",
+                [member], $"mkdir -p {Aside}",
+                ShellSteps.Shell($"cd {KubeadmNode.Folder} && mv manifests/kube-*.yaml kubelet.conf {Aside}"));
+            Proposal share = Proposals.Shell(
+                Effect.MayStartPod, "Give the kubelet kubeadm's configuration. It keeps running etcd.", [member],
                 $"mv -- {PosixShell.Word(host.OverridingDropIn!)} {KubeadmNode.Folder}/", "systemctl daemon-reload",
-                "systemctl restart kubelet")) with
+                "systemctl restart kubelet") with
             {
                 Sequel = "Then run the phases of kubeadm init that did not finish, from upload-config on. Import the cluster again into a "
                     + "new folder, because kubeadm then manages this kubelet.",

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -21,22 +22,26 @@ internal static class LocalStateFindings
         {
             // Only a DNS name can lead a refresh to a member's new host.
             IEnumerable<Proposal> edits = facts.Topology.Members.Where(facts.AnswersFromOtherHost).Select(member => Proposals.Manual(
+                Effect.Reads,
                 $"In the topology, set the address and the SSH target of {member} to the host that runs it.", member)
                 .If(Questions.RefreshMissesHost));
             yield return new Finding(LocalStateStale, Warning, null, Evidence(identity), edits.Prepend(facts.Commands.Refresh()))
             {
+                CausedBy = UnfinishedRule.IsRestoring(facts) && UnfinishedRestore.Of(facts) is not null ? RestoreUnfinished : null,
                 Hold = facts.Successor is { Answers: true }
                     ? new("a restore has replaced this cluster, so refresh the topology first")
                     : null,
             };
         }
         else if (facts is { HasLeftOldMembers: true, Migration: null } && !facts.OwnHosts.Any(facts.HasOwnData)
-            && facts.Topology.Members.All(member => member.UnknownSettings is null))
+            && facts.Topology.Members.All(member => member.UnknownSettings is null)
+            && facts.Copies.All(copy => copy.Kind != EtcdDataCopyKind.Directory || OtherDatabase.IsLeftOnPurpose(copy.Path)))
         {
             // A refresh cannot help, because no host in the topology knows the current members.
             yield return new Finding(
                 LocalStateStale, Warning, null, "the topology may be out of date: its hosts have no etcd data, as after a migration",
                 Proposals.Manual(
+                        Effect.Reads,
                         "In a new folder, run:" + new CommandLine("Import-EtcdCluster <new host> | Export-EtcdTopology ./etcd.yaml"))
                     .If(Questions.ClusterWasMigrated));
         }

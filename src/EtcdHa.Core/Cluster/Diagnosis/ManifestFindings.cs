@@ -39,10 +39,11 @@ internal static class ManifestFindings
             && mount.All(c => char.IsAsciiLetterOrDigit(c) || "/._-".Contains(c))
             ? [$"sed -i {PosixShell.Quote($"s|--data-dir=[^\" ]*|--data-dir={mount}|")} {path}", "systemctl restart kubelet"]
             : [];
-        Proposal correct = Proposals.Manual(
-            ShellSteps.Step(
-                $"On {member}, set --data-dir in {path} to the mountPath of the data volume. etcd then uses {directory}:", commands),
-            member);
+        string task = $"Set --data-dir in {path} to the mountPath of the data volume. etcd then uses {directory}.";
+        Proposal correct = Proposals.Manual(Effect.CorrectsSettings, task, member) with
+        {
+            Instructions = ShellSteps.Run(ShellSteps.Sudo(Effect.CorrectsSettings, commands)),
+        };
         if (facts.IsHealthy(member))
         {
             correct = correct.Discarding(
@@ -80,14 +81,15 @@ internal static class ManifestFindings
         // The owner of the file's folder could replace it before the operator runs these commands.
         string copy = MemberSteps.StoppedManifestPath + ".new";
         string checksum = Sha256Sum.Of(Encoding.UTF8.GetBytes(moved.Text));
-        Message move = ShellSteps.Step(
-            $"On {member}, check that this is the member's manifest, and put it where EtcdHa finds it. This does not start etcd:",
+        Proposal move = Proposals.Shell(
+            Effect.ChangesHost, "Check that this is the member's manifest, and put it where EtcdHa finds it. This does not start etcd.",
+            [member],
             $"mkdir -p {EtcdTopology.DefaultManifestDirectory}", $"install -m 600 -- {PosixShell.Word(moved.Path)} {copy}",
             ShellSteps.Shell($"sha256sum < {copy} | grep -q ^{checksum[..32]} && mv {copy} {MemberSteps.StoppedManifestPath}"));
         return new(
             ManifestInvalid, facts.HasQuorum ? Warning : Critical, member.Name,
             $"{MemberSteps.ManifestPath} does not exist, but {moved.Path} does",
-            Proposals.Manual(move, member) with { Sequel = "Then run Get-EtcdCluster again." })
+            move with { Sequel = "Then run Get-EtcdCluster again." })
         {
             Stops = [member.Name],
         };
@@ -99,6 +101,8 @@ internal static class ManifestFindings
             ? new(
                 ManifestInvalid, Warning, host.Member.Name,
                 $"{MemberSteps.ManifestPath} is not a valid manifest, so etcd cannot start again",
-                Proposals.Manual($"Correct that file on {host.Member}. Do not leave a copy in its folder.", host.Member))
+                Proposals.Manual(
+                    Effect.CorrectsSettings,
+                    $"Correct that file on {ShellSteps.Hosts}, and keep its data directory. Do not leave a copy in its folder.", host.Member))
             : null;
 }

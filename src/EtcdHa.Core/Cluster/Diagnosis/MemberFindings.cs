@@ -34,19 +34,12 @@ internal static class MemberFindings
 
     /// <summary>Checks whether etcd has exited with an edited manifest, and whether the topology's manifest can replace it.</summary>
     public static bool CanResetManifest(ClusterFacts facts, HostFacts host)
-        => host.HasExitedWithEditedManifest && host.Etcd.IsKubeletRunning
-            && facts.IsAllowed(facts.Commands.InstallManifest(host.Member));
-
-    /// <summary>Returns the steps for first members that have never started: find out why, and then install again.</summary>
-    public static Proposal[] FinishInstallation(ClusterFacts facts, params IEnumerable<EtcdMember> members) =>
-    [
-        ReadLogs(facts, members),
-        facts.Commands.OnCluster("Finish the installation.", "Install-EtcdCluster", ClusterOperation.Install).As(EtcdActionKind.Start),
-    ];
-
-    private static Proposal ReadLogs(ClusterFacts facts, params IEnumerable<EtcdMember> members)
-        => Proposals.ReadLog([.. members.Where(member => facts.HostOf(member) is { } host && CauseFindings.IsCrashLooping(facts, host))])
-            .Noting($"The cause is often a value in {facts.Commands.Settings}.");
+    {
+        bool hasManifest = facts.Topology.ManagedBy == EtcdManager.EtcdHa && host.Member.UnknownSettings is null
+            && !host.Member.HasSeparatePeerCa(facts.Topology);
+        return host.HasExitedWithEditedManifest && host.Etcd.IsKubeletRunning && hasManifest
+            && NextStartRule.WithNewManifest(host.HostName, facts.Topology, host.Member, host.Etcd) is null;
+    }
 
     private static Finding? OfMember(ClusterFacts facts, EtcdMember member)
     {
@@ -60,12 +53,17 @@ internal static class MemberFindings
                 return null;
             }
 
-            IEnumerable<Proposal> repairs =
-                Replace(facts, member, null).Where(p => p.Kind == EtcdActionKind.Repair && facts.IsAllowed(p));
-            Proposal backUp = Proposals.Manual($"Back up the cluster with Backup-EtcdCluster now, and do not restart {member}.", member);
+            Proposal backUp = Proposals.Manual(
+                Effect.Reads, $"Back up the cluster with Backup-EtcdCluster now, and do not restart {member}.", member);
             return Report(
                 MemberDataLost, $"etcd is running, but its database or write-ahead log was deleted from {facts.Topology.DataDirectory}",
-                repairs.DefaultIfEmpty(backUp));
+                [commands.Repair(member).When(facts.CanLock).OrElse(backUp)]);
+        }
+
+        if (host?.Restore is not null && UnfinishedRestore.Of(facts) is { HoldsCluster: true } && !facts.HasQuorum)
+        {
+            string effect = host.IsRestoredBy(host.Restore) ? "has replaced the member's data" : "has interrupted the member";
+            return new(MemberDown, Warning, member.Name, $"the unfinished restore {effect}") { CausedBy = RestoreUnfinished };
         }
 
         if (host is not null && facts.IsForeign(member))
@@ -92,7 +90,8 @@ internal static class MemberFindings
             return Report(
                 MemberDataNewer, $"{status.Reason}; it has data that the running members have lost",
                 [
-                    Proposals.Manual($"Do not start {member} before the restore. That would mix the data of both sides.", member),
+                    Proposals.Manual(
+                        Effect.Reads, $"Do not start {member} before the restore. That would mix the data of both sides.", member),
                     .. DiscardNewerData(facts, member),
                 ]);
         }
@@ -115,7 +114,7 @@ internal static class MemberFindings
             EtcdMemberState.Down when host is { StoppedUnit: not null }
                 => new Finding(
                     MemberDown, Warning, member.Name, status.Reason + RuledOut(facts, member),
-                    [StartUnit(facts, member), .. facts.HasQuorum ? IfDamaged(facts, member) : []])
+                    [StartUnit(facts, member), .. facts.HasQuorum ? IfDamaged(facts, member, StartUnit(facts, member)) : []])
                 {
                     IsSymptom = true,
                 },
@@ -125,16 +124,16 @@ internal static class MemberFindings
             EtcdMemberState.NotStarted or EtcdMemberState.StartFailed when facts.AwaitsBootstrap(member) => Report(
                 MemberNotJoined, status.Reason,
                 [
-                    .. FinishInstallation(facts, member),
+                    .. commands.FinishInstallation(member),
                     .. Replace(facts, member, Proposals.NewHost).Select(p => p.If(Questions.MemberNeedsOtherHost.About(member))),
                 ]),
             EtcdMemberState.CatchingUp or EtcdMemberState.NotStarted or EtcdMemberState.StartFailed => Report(
                 MemberNotJoined, status.Reason,
                 [
-                    ReadLogs(facts, member),
+                    commands.ReadLogOfJoining(member),
                     .. host is not null || facts.AreHostsSkipped ? Replace(facts, member, null, $"Finish adding {member} to the cluster.")
                         : OfUnreachable(facts, member),
-                    AfterFailedJoin(facts, Unwanted(facts, member)),
+                    AfterFailedJoin(facts, Unwanted(facts, member), member.Address, member.Name),
                 ]),
             EtcdMemberState.DataLost when WhyNewer(facts, host!) is { } newer => Report(
                 MemberDataNewer, $"{status.Reason}; {newer}",
@@ -154,7 +153,7 @@ internal static class MemberFindings
             bool isDown = id is MemberDown or MemberUnreachable or MemberNotJoined;
             return new(id, Warning, member.Name, evidence + (isDown ? RuledOut(facts, member) : ""), facts.HasQuorum ? proposals : [])
             {
-                IsSymptom = host is not null && (isDown || StartVerdict.HasNeverServed(facts)),
+                IsSymptom = host is not null && (isDown || StartVerdict.HasNeverServed(facts) || IsBeingRepaired(facts, member)),
             };
         }
     }
@@ -163,6 +162,9 @@ internal static class MemberFindings
     public static bool AwaitsQuorum(ClusterFacts facts, EtcdMember member) => !facts.HasQuorum && facts.Runs(member)
         && !facts.IsRouteBlocked(member)
         && facts.Topology.Members.Any(other => !facts.Runs(other) || CauseFindings.IsExplained(facts, other));
+
+    private static bool IsBeingRepaired(ClusterFacts facts, EtcdMember member)
+        => facts.Members.SelectMany(host => host.Operations).OfType<MemberChangeRecord>().Any(record => record.Member == member.Name);
 
     private static string RuledOut(ClusterFacts facts, EtcdMember member)
     {
@@ -190,19 +192,15 @@ internal static class MemberFindings
     // No command does this, because each refuses to touch the data of a current member.
     private static Proposal SetCopyAside(ClusterFacts facts, HostFacts host, EtcdMember original)
     {
-        string?[] folders = [host.Member.ExtraValue(facts.Topology, "wal-dir"), UnixPath.Join(facts.Topology.DataDirectory, "member")];
-        IEnumerable<string> renames =
-            folders.OfType<string>().Select(PosixShell.Word).Select(path => $"mv -T {path} {path}.$(date -u +%Y%m%dT%H%M%SZ)");
+        // etcd holds this lock while it runs.
+        string data = UnixPath.Join(facts.Topology.DataDirectory, "member");
+        string[] folders = host.Member.ExtraValue(facts.Topology, "wal-dir") is { } log ? [log, data] : [data];
+        IEnumerable<string> renames = folders.Select(PosixShell.Word)
+            .Select(path => $"flock -n {PosixShell.Word(data + "/snap/db")} mv -T {path} {path}.$(date -u +%Y%m%dT%H%M%SZ)");
         string outage = facts.Runs(original) ? "" : $" The cluster may then have no quorum until {original} runs again.";
-        return Proposals.Manual(
-            ShellSteps.Step(
-                $"Stop etcd on {host.Member}, and rename the copy.{outage} On {host.Member}, run:",
-                [.. facts.Commands.StopCommands(host.Unit?.Name), .. renames]),
-            host.Member) with
-        {
-            Kind = EtcdActionKind.Stop,
-            Sequel = "Then run Get-EtcdCluster again.",
-        };
+        Proposal stop = facts.Commands.StopByHand(
+            $"Stop etcd on {host.Member}, and rename the copy.{outage}", [host], ShellSteps.Sudo(Effect.RenamesData, renames));
+        return stop with { Sequel = "Then run Get-EtcdCluster again." };
     }
 
     private static IEnumerable<Proposal> DiscardNewerData(ClusterFacts facts, EtcdMember member)
@@ -238,33 +236,29 @@ internal static class MemberFindings
     {
         EtcdMember member = host.Member;
         Proposal start = FirstStep(facts, host);
-        if (!facts.LeadsOn(start))
-        {
-            return [start, .. Replace(facts, member, null)];
-        }
-
         if (host.Etcd.Stopped is not null)
         {
-            return [start];
+            return [Replace(facts, member, null).Aggregate(start, (first, next) => first.OrElse(next))];
+        }
+
+        // The log has been quoted, and the checks have found nothing. The others have all of the member's data.
+        bool hasNoCause = CauseFindings.IsCrashLooping(facts, host) && !CauseFindings.IsExplained(facts, member);
+        if (hasNoCause && start.Kind == EtcdActionKind.Inspect && !facts.WithOnlyCopy([member]).Any())
+        {
+            return [.. Replace(facts, member, null), start.If(Questions.MemberStaysSilent.About(member))];
         }
 
         bool hangs = host.Etcd.IsRunning && facts.View.Find(member) is { Health.HasHandshakeTimedOut: true };
-        return
-        [
-            start,
-            Proposals.Restart(member).When(hangs).If(Questions.MemberStaysSilent.About(member)),
-            .. IfDamaged(facts, member),
-        ];
+        return [start, Proposals.Restart(member).When(hangs).If(Questions.MemberStaysSilent.About(member)), .. IfDamaged(facts, member, start)];
     }
 
-    private static IEnumerable<Proposal> IfDamaged(ClusterFacts facts, EtcdMember member)
-        => Replace(facts, member, null).Select(p => p.If(Questions.MemberStaysUnhealthy.About(member)));
+    private static IEnumerable<Proposal> IfDamaged(ClusterFacts facts, EtcdMember member, Proposal start)
+        => Replace(facts, member, null).Select(step => step.Behind(start, Questions.MemberStaysUnhealthy.About(member)));
 
     // The finding about the quorum knows no units, so this step is also offered without a quorum.
-    private static Proposal StartUnit(ClusterFacts facts, EtcdMember member) => Proposals.Manual(
-        ShellSteps.Step($"On the host of {member}, start etcd:", new SystemdInstructions(facts).Systemctl("start", member))
-            + "If etcd exits, run:" + CommandText.Log(facts.Topology, member.Name),
-        member).As(EtcdActionKind.Start);
+    private static Proposal StartUnit(ClusterFacts facts, EtcdMember member)
+        => Proposals.Shell(Effect.RestartsEtcd, "Start etcd.", [member], new SystemdInstructions(facts).Systemctl("start", member))
+            .Then("If etcd exits, run:" + (Message)CommandText.Log(facts.Topology, member.Name)).As(EtcdActionKind.Start);
 
     private static Proposal FirstStep(ClusterFacts facts, HostFacts host)
     {
@@ -295,6 +289,7 @@ internal static class MemberFindings
             ? $"etcd is running on {member} but does not respond. Check its client port, its certificates and the load on the host."
             : $"Check that {member} can reach the other members on the peer port. A member that has just started needs time to catch up.";
         return Proposals.Manual(
+            Effect.Reads,
             health is { HasTimedOut: true } ? $"{task} If it is only slow, {Proposals.LongerTimeout}." : task, member)
             .As(EtcdActionKind.Inspect);
     }
@@ -309,27 +304,17 @@ internal static class MemberFindings
         }
 
         // Only the other tool can set up a new host or replace a host's CA, and kubeadm refuses to while the cluster has a dead member.
-        EtcdError? refusal = repair.Request!.OwnRefusal(facts)?.Id;
-        bool hasOtherCa = refusal == EtcdError.HostCaMismatch;
+        bool hasOtherCa = address is null && !facts.Staged.IsRotatingCa && !facts.IsForeign(member)
+            && facts.HostOf(member) is { } host && facts.TrustsStagedCa(host) == false;
         if ((address is not null || hasOtherCa || !facts.CanChange(member)) && facts.Topology.ManagedBy != EtcdManager.EtcdHa)
         {
             Proposal remove = facts.Commands.Remove(member);
             return [remove with { Description = $"Remove {member} from the cluster, so that a new host can join." }];
         }
 
-        if (refusal == EtcdError.NodeKubeletStopped)
-        {
-            return [Proposals.StartKubeletWithoutEtcd(member)];
-        }
-
         if (hasOtherCa)
         {
-            return [.. facts.FirstAllowed(Proposals.ReplaceCa(member), Proposals.Clear(member))];
-        }
-
-        if (StepCheck.OwnBlocker(facts, repair) is null || facts.AreOthersHealthy(member))
-        {
-            return [repair with { Description = description ?? repair.Description }];
+            return [Proposals.ReplaceCa(member).OrElse(Proposals.Clear(member))];
         }
 
         // A learner blocks the repair of every other member, so it must not wait for them.
@@ -338,19 +323,18 @@ internal static class MemberFindings
         bool MayReturn(EtcdMember other) => facts.StatusOf(other).State is EtcdMemberState.Stopped or EtcdMemberState.DataUnavailable
             || (!isGone && facts.HostOf(other) is null);
         bool mayOthersReturn = facts.Topology.Members.Where(m => m != member && !facts.IsForeign(m)).Any(MayReturn);
-        if (mayOthersReturn && !isLearner)
+        repair = repair with { Description = description ?? repair.Description };
+        if (facts.AreOthersHealthy(member) || (mayOthersReturn && !isLearner))
         {
-            return [repair.Blocked("etcd adds no member while another voter is down")];
+            return [repair];
         }
 
-        return
-        [
-            facts.Commands.Remove(member) with
-            {
-                Description = $"Remove {member} from the cluster, because etcd cannot replace a member while another voter is down. "
-                    + "When the other members are healthy, add it again with Add-EtcdMember.",
-            },
-        ];
+        Proposal removeFirst = facts.Commands.Remove(member) with
+        {
+            Description = $"Remove {member} from the cluster, because etcd cannot replace a member while another voter is down. "
+                + "When the other members are healthy, add it again with Add-EtcdMember.",
+        };
+        return [repair.OrElse(removeFirst)];
     }
 
     // A cluster with a learner can have a quorum although half of its hosts are lost. EtcdHa then cannot lock a majority of the hosts.
@@ -361,14 +345,10 @@ internal static class MemberFindings
             return [];
         }
 
-        return
-        [
-            Proposals.Manual(
-                $"EtcdHa cannot remove {member} itself, because it cannot lock a majority of the hosts. "
-                    + ShellSteps.RemoveMember(facts.Topology, facts.Topology.Members.MaxBy(facts.IsHealthy)!, id)
-                    + "Then run Get-EtcdCluster again.",
-                member).As(EtcdActionKind.Remove),
-        ];
+        Proposal remove = Proposals.Shell(
+            $"Remove {member} from the cluster. EtcdHa cannot do that itself, because it cannot lock a majority of the hosts.", [member],
+            ShellSteps.RemoveMember(facts.Topology, facts.Topology.Members.MaxBy(facts.IsHealthy)!, id));
+        return [remove.As(EtcdActionKind.Remove) with { Sequel = "Then run Get-EtcdCluster again." }];
     }
 
     private static Proposal Unwanted(ClusterFacts facts, EtcdMember member)
@@ -388,7 +368,7 @@ internal static class MemberFindings
         {
             return
             [
-                Proposals.Reconnect(member).Noting("The cluster has never removed that member, so it may have started again without data."),
+                Proposals.Reconnect(facts.ListVerdict.InDoubtWith(HostContent.Unreachable)),
                 facts.Commands.IfHostsAreGone(facts.Commands.ConfirmMemberList()),
             ];
         }
@@ -409,7 +389,8 @@ internal static class MemberFindings
         Proposal refresh = facts is { Topology.IsMemberListGuessed: true, MemberList: [_] }
             ? facts.Commands.ConfirmMemberList()
             : facts.Commands.AcceptRunningMembers();
-        return state == EtcdMemberState.Removed && facts.IsAllowed(add) ? [add, remove]
+        return state == EtcdMemberState.Removed
+            ? [add.OrElse(refresh), remove]
             : [refresh, add.If(Questions.ShouldBeMember.About(member))];
     }
 
@@ -425,7 +406,7 @@ internal static class MemberFindings
             : new Finding(
                 MemberNotInTopology, Warning, entry.Name,
                 $"the member was added at {urls}, has never started, and is not in the topology. {PeerPortOf(facts, entry)}",
-                InspectJoining(facts, entry), AfterFailedJoin(facts, remove));
+                InspectJoining(facts, entry), AfterFailedJoin(facts, remove, AddressOf(entry), node: null));
 
     private static string PeerPortOf(ClusterFacts facts, EtcdQuorumMember entry) => facts.ListeningUnlisted.Contains(entry.Id)
         ? "etcd answers on its peer port, but has not joined"
@@ -433,7 +414,7 @@ internal static class MemberFindings
 
     private static Proposal InspectJoining(ClusterFacts facts, EtcdQuorumMember entry)
     {
-        string? address = entry.PeerUrls.Select(MemberUrl.Parse).FirstOrDefault()?.Host;
+        string? address = AddressOf(entry);
         Proposal refresh = facts.Commands.Refresh().Noting("The refresh logs in to that host.") with
         {
             Sequel = "Then run Get-EtcdCluster again, to see why the member does not start.",
@@ -441,7 +422,23 @@ internal static class MemberFindings
         return refresh.When(address is not null).If(Questions.HostHasTriedToJoin.About(address));
     }
 
-    private static Proposal AfterFailedJoin(ClusterFacts facts, Proposal remove) => HostKind.Of(facts.Topology) == HostKind.KubernetesNode
-        ? remove with { Sequel = ShellSteps.Step("Then reset that node, and join it again:", "kubeadm reset") }
-        : remove;
+    private static string? AddressOf(EtcdQuorumMember entry) => entry.PeerUrls.Select(MemberUrl.Parse).FirstOrDefault()?.Host;
+
+    /// <param name="node">Null if the member has never reported its name.</param>
+    private static Proposal AfterFailedJoin(ClusterFacts facts, Proposal remove, string? address, string? node)
+    {
+        // Whoever can write to etcd can add a member at the address of a node that has data.
+        bool isOfOtherMember = node is null && address is not null && facts.Topology.HasMemberAt(address);
+        if (HostKind.Of(facts.Topology) != HostKind.KubernetesNode || address is null || isOfOtherMember)
+        {
+            return remove;
+        }
+
+        Message reset = ShellSteps.Step(Effect.DeletesData, $"Then reset the node that tried to join. Only on {address}, run:", "kubeadm reset");
+        return remove with
+        {
+            Sequel = ShellSteps.WithCopy(reset, facts.Topology)
+                + $"Delete {(node is null ? "its Node" : $"the Node {node}")} with kubectl delete node, and join it again.",
+        };
+    }
 }

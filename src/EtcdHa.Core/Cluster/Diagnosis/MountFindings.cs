@@ -30,12 +30,17 @@ internal static class MountFindings
             ? $"The data may be intact on that disk{running}"
             : "etcd has the current data elsewhere, which a mount would hide";
         Proposal giveUp = Proposals.Manual(
-            $"Mount a new disk, or remove the entry from {sources} if it is obsolete. Get-EtcdCluster then shows the next steps.", members)
-            .If(Questions.CauseRemains);
+            Effect.ChangesHost,
+            $"Remove the entry from {sources}. Get-EtcdCluster then shows the next steps. Mount a new disk only while etcd has no data there.",
+            members);
+
+        // The data below the mount point may be the only current data.
+        bool mayHaveCurrentData = active.Length == 0 && facts.WithOnlyCopy([.. empty.Select(host => host.Member)]).Any();
+        giveUp = giveUp.If(mayHaveCurrentData ? Questions.DiskDataIsUnwanted : Questions.CauseRemains);
         yield return new(
             EtcdFindingId.MemberDataUnavailable, EtcdFindingSeverity.Critical, null,
             $"the data disk is not mounted at {points}, although {sources} has it. {meaning}",
-            empty.Length > 0 ? AllAtOnce(facts, empty, active).Append(giveUp) : OneAtATime(facts, inUse))
+            empty.Length > 0 ? [giveUp, .. AllAtOnce(facts, empty, active)] : OneAtATime(facts, inUse))
         {
             Members = [.. members.Select(member => member.Name)],
             Stops = [.. empty.Select(host => host.Member.Name)],
@@ -64,6 +69,7 @@ internal static class MountFindings
     private static Proposal[] OneAtATime(ClusterFacts facts, HostFacts[] hosts)
     {
         EtcdMember[] members = [.. hosts.Select(host => host.Member)];
+        string source = hosts[0].Etcd.MissingMount!.Source;
         Proposal stop = facts.Commands.Stop(members[0]);
         stop = facts.Topology.Members.Count >= 3
             ? stop with { Sequel = "Then run Get-EtcdCluster again. Move one member at a time back to its disk." }
@@ -72,44 +78,39 @@ internal static class MountFindings
         return
         [
             stop,
-            Proposals.Manual($"Remove the entry from {hosts[0].Etcd.MissingMount!.Source} on {Proposals.Names(members)}.", members)
+            Proposals.Manual(Effect.ChangesHost, $"Remove the entry from {source} on {Proposals.Names(members)}.", members)
                 .If(Questions.DiskIsObsolete),
         ];
     }
 
-    // Stop all, mount all, start all.
+    // Stop all, mount all, start all. Each part needs a new status, because only that can see which data the hosts then have.
     private static Proposal NextPart(ClusterFacts facts, HostFacts[] hosts, HostFacts[] active)
     {
-        EtcdMember[] members = [.. hosts.Select(host => host.Member)];
-        Message mount = Message.Join(hosts.GroupBy(host => host.Etcd.MissingMount!.MountPoint, host => host.Member).Select(
-            same => ShellSteps.Step($"On {Proposals.Names(same)}, mount the disk:", $"mount -- {PosixShell.Word(same.Key)}")));
-
-        // Data with the UID key is the cluster's. Without a quorum it may be the newest copy, and the mount would hide it.
-        if (!facts.HasQuorum && hosts.Where(host => host.HasUidKey == true).Select(host => host.Member).ToArray() is [_, ..] holders)
-        {
-            string copy = ShellSteps.Shell(
-                $"cp -a -- {PosixShell.Word(facts.Topology.DataDirectory)}/. {OtherDatabase.BeforeMountPrefix}$(date +%s)");
-            mount = ShellSteps.Step($"On {Proposals.Names(holders)}, keep the data that the mount would hide:", copy) + mount;
-        }
-
-        // The disk may have other data than expected, and only the status can see that.
-        Message start = "Then check the data, and get the command that starts etcd:"
-            + CommandText.Status(facts.Topology, facts.Staged.Path);
         if (active.Length == 0)
         {
-            return Proposals.Manual(mount, members) with { Sequel = start };
-        }
-
-        if (members.Any(facts.IsHealthy))
-        {
-            start += "When etcd is healthy again, restart the API servers, because their caches hold the wrong data.";
+            Message mount = Message.Join(
+                from host in hosts
+                group host.Member by $"mount -- {PosixShell.Word(host.Etcd.MissingMount!.MountPoint)}" into same
+                select ShellSteps.Step(Effect.HidesData, $"On {Proposals.Names(same)}, run:", same.Key));
+            return Proposals.Shell("Mount the disk.", [.. hosts.Select(host => host.Member)], mount) with
+            {
+                Sequel = "Then run Get-EtcdCluster again. It checks the data, and shows how to start etcd.",
+            };
         }
 
         EtcdMember[] targets = [.. active.Select(host => host.Member)];
         string description = $"Stop etcd on {Proposals.Names(targets)}.";
-        Proposal stop = Proposals.OnMembers(description, "Stop-EtcdMember", new StopRequest(targets));
-        Proposal[] withCmdlet = active.All(host => host.Etcd.IsKubeletRunning) ? [stop, stop.AllowingQuorumLoss()] : [];
-        stop = Array.Find(withCmdlet, facts.IsAllowed) ?? facts.Commands.StopByHand(description, active);
-        return stop with { Sequel = mount + start };
+        string sequel = "Then run Get-EtcdCluster again. It shows how to mount the disk.";
+        if (targets.Any(facts.IsHealthy))
+        {
+            sequel += " When etcd is healthy again, restart the API servers, because their caches hold the wrong data.";
+        }
+
+        bool canUseCmdlet = facts.Topology.ManagedBy != EtcdManager.Systemd && active.All(host => host.Etcd.IsKubeletRunning);
+        Proposal stop = Proposals.OnMembers(description, "Stop-EtcdMember", new StopRequest(targets)).When(canUseCmdlet) with
+        {
+            Sequel = sequel,
+        };
+        return stop.OrElse(stop.AllowingQuorumLoss()).OrElse(facts.Commands.StopByHand(description, active) with { Sequel = sequel });
     }
 }

@@ -21,5 +21,7 @@ internal static class NodeFindings
         select new Finding(
             hasExpired ? CertificateExpired : CertificateExpiring, hasExpired ? Critical : Warning, member.Name,
             string.Create(CultureInfo.InvariantCulture, $"the Kubernetes CA {name}.crt is valid until {end!.Value.UtcDateTime:yyyy-MM-dd}"),
-            Proposals.Manual("kubeadm cannot renew a CA. Follow \"Manual Rotation of CA Certificates\" in the Kubernetes documentation."));
+            Proposals.Manual(
+                Effect.ReplacesKeys,
+                "kubeadm cannot renew a CA. Follow \"Manual Rotation of CA Certificates\" in the Kubernetes documentation."));
 }

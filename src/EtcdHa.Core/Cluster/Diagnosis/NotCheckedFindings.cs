@@ -43,7 +43,7 @@ internal static class NotCheckedFindings
             _ when facts.TimedOutHosts.Contains(member) => $"Make the SSH port of {member} reachable, or {Proposals.LongerTimeout}",
             _ => $"Fix the SSH login to {member}",
         };
-        return [Proposals.Manual($"{task}. Get-EtcdCluster -SkipHostCheck checks only etcd.", member)];
+        return [Proposals.Manual(Effect.ChangesHost, $"{task}. Get-EtcdCluster -SkipHostCheck checks only etcd.", member)];
     }
 
     private static IEnumerable<Finding> Failed(ClusterFacts facts)

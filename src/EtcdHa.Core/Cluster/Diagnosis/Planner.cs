@@ -14,9 +14,9 @@ internal static class Planner
     public static IReadOnlyList<EtcdFinding> Plan(ClusterFacts facts, IEnumerable<Finding> reported)
     {
         List<Finding> findings = [];
-        foreach (Finding finding in FindingMerge.Of(reported))
+        foreach (Finding finding in FindingMerge.Of(facts, [.. reported.SelectMany(one => Checked(facts, one))]))
         {
-            findings.Add(Held(finding with { Steps = Checked(facts, finding.Steps) }, findings));
+            findings.Add(Held(finding, findings));
         }
 
         // A fault that cannot be fixed now must not postpone anything.
@@ -42,7 +42,7 @@ internal static class Planner
         EtcdAction[] all =
         [
             .. actions.Where(action => action.Timing != EtcdActionTiming.Blocked).OrderBy(action => action.Timing)
-                .DistinctBy(action => action.Command.Length > 0 ? action.Command : action.Description),
+                .DistinctBy(action => action.CommandLine ?? action.Key),
         ];
         return all.Where((action, index) => !all.Take(index).Any(earlier => Includes(earlier, action)));
 
@@ -52,28 +52,62 @@ internal static class Planner
             && wider.Members.ToHashSet().IsProperSupersetOf(action.Members);
     }
 
-    private static bool CanAct(Finding finding) => finding.Steps.Any(step => step.Blocker is null);
+    private static bool CanAct(Finding finding) => CanAct(finding.Steps);
+
+    private static bool CanAct(IEnumerable<Proposal> steps) => steps.Any(step => step.Blocker is null);
+
+    private static Finding[] Checked(ClusterFacts facts, Finding finding)
+    {
+        try
+        {
+            return [finding with { Steps = Checked(facts, finding.Steps) }];
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return [finding with { Steps = [] }, Finding.OfDefect($"the steps for {finding.Id} are missing", e)];
+        }
+    }
 
     private static Proposal[] Checked(ClusterFacts facts, IEnumerable<Proposal> proposed)
     {
-        List<Proposal> steps = [.. proposed.SelectMany(step => StepCheck.Of(facts, WithQuestions(facts, step)))];
+        List<Proposal> steps = [.. proposed.SelectMany(step => Resolved(facts, step))];
 
         // A restore without the unreachable hosts gives up their data, so the step that brings them back comes first.
         bool leavesHostsOut = facts.Unreachable.Any() && steps.Exists(step => step.Kind == EtcdActionKind.Restore);
         if (leavesHostsOut && !steps.Exists(step => step.Kind == EtcdActionKind.Reconnect))
         {
-            steps.Insert(0, Proposals.Reconnect([.. facts.Unreachable]));
+            steps.Insert(0, Guarded(facts, Proposals.Reconnect([.. facts.Unreachable])));
         }
-
-        Proposal[] guarded = [.. steps.Select(step => Guarded(facts, step))];
 
         // An older copy must not take the place of a newer one just because that one is blocked.
         return
         [
-            .. guarded.Select((step, index) => BestAlternative(guarded, index) is { Blocker: not null }
+            .. steps.Select((step, index) => BestAlternative(steps, index) is { Blocker: not null }
                 ? step.If(Questions.NewerCopyIsUnusable)
                 : step),
         ];
+    }
+
+    // Returns the first alternative that can run or be unblocked. If none can, it returns the first that would help, with its blocker.
+    private static Proposal[] Resolved(ClusterFacts facts, Proposal step)
+    {
+        if (step.Preferred is var (preferred, hasFailed) && CanAct(Resolved(facts, preferred)))
+        {
+            step = hasFailed is null ? step.When(false) : step.If(hasFailed);
+        }
+
+        Proposal[] own =
+        [
+            .. StepCheck.Of(facts, WithQuestions(facts, step)).SelectMany(one => EffectRule.Apply(facts, one))
+                .Select(one => Guarded(facts, one)),
+        ];
+        if (CanAct(own) || step.Alternative is null)
+        {
+            return own;
+        }
+
+        Proposal[] other = Resolved(facts, step.Alternative);
+        return CanAct(other) || own.Length == 0 ? other : own;
     }
 
     // Returns the first restore that applies with the same answers as a later one; null for the first itself, and for other steps.
@@ -81,7 +115,8 @@ internal static class Planner
     {
         Proposal step = steps[index];
         return steps.Take(step.Kind == EtcdActionKind.Restore ? index : 0)
-            .FirstOrDefault(other => other.Kind == EtcdActionKind.Restore && other.Conditions.ToHashSet().SetEquals(step.Conditions));
+            .Where(other => other.Kind == EtcdActionKind.Restore)
+            .FirstOrDefault(other => new ConditionSet(other.Conditions) == new ConditionSet(step.Conditions));
     }
 
     private static Proposal WithQuestions(ClusterFacts facts, Proposal step)
@@ -106,11 +141,6 @@ internal static class Planner
             return step.Blocked("the status is incomplete, and a slow host is not a lost one");
         }
 
-        if (step.Kind == EtcdActionKind.Start && StartVerdict.WhyUnsafe(facts, step.Members) is { } danger)
-        {
-            return step.Blocked(danger);
-        }
-
         if (step.Kind is EtcdActionKind.Start or EtcdActionKind.Reconnect && facts.Successor is { } successor)
         {
             step = successor.Answers
@@ -119,7 +149,14 @@ internal static class Planner
                 : step.If(Questions.RestoreWasRehearsal.About(successor.Timeline.ClusterId));
         }
 
-        if (step.Kind == EtcdActionKind.Reconnect && facts.Break is not null)
+        // The running cluster has never removed these hosts, so they have another cluster's member list, and could regain its quorum.
+        EtcdMember[] unlisted = [.. step.Members.Intersect(facts.ListVerdict.InDoubtWith(HostContent.Unreachable))];
+        if (step.Kind == EtcdActionKind.Reconnect && unlisted.Length > 0)
+        {
+            step = step.If(Questions.UnlistedDataIsWanted.About(Proposals.Names(unlisted)))
+                .Noting("Stop the running members first, or two clusters may accept writes.");
+        }
+        else if (step.Kind == EtcdActionKind.Reconnect && facts.Break is not null)
         {
             step = step.Noting("It may have the lost data, so first cut it off from the peer port, or stop the running members.");
         }
@@ -156,7 +193,7 @@ internal static class Planner
         if (!isExplained)
         {
             bool waits = facts.Topology.Members.Any(m => symptom.Members.Contains(m.Name) && MemberFindings.AwaitsQuorum(facts, m));
-            return symptom with { Steps = steps, CausedBy = waits ? outage?.Id : null };
+            return symptom with { Steps = steps, CausedBy = symptom.CausedBy ?? (waits ? outage?.Id : null) };
         }
 
         return symptom with
@@ -195,7 +232,7 @@ internal static class Planner
 
     private static EtcdAction[] Publish(ClusterFacts facts, IReadOnlyList<Proposal> steps)
     {
-        return [.. steps.Select((step, index) => step.ToAction(facts, TimingOf(step, index))).DistinctBy(a => (a.Description, a.Command))];
+        return [.. steps.Select((step, index) => step.ToAction(facts, TimingOf(step, index))).DistinctBy(action => action.Key)];
 
         EtcdActionTiming TimingOf(Proposal step, int index)
         {
@@ -205,7 +242,7 @@ internal static class Planner
             }
 
             bool hasBetter = BestAlternative(steps, index) is not null;
-            return hasBetter || (step.Answers & (ProblemPersists | CauseRemains)) != 0 ? EtcdActionTiming.Later : EtcdActionTiming.Now;
+            return hasBetter || step.Conditions.Any(one => one.Postpones) ? EtcdActionTiming.Later : EtcdActionTiming.Now;
         }
     }
 }

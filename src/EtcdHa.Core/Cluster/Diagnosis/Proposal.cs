@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 
@@ -7,8 +8,9 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal sealed record Placeholder(string Name);
 
 /// <summary>A command or a manual task that may resolve a finding. <see cref="Planner"/> decides when it applies.</summary>
+/// <param name="Description">What the step does. <see cref="ShellSteps.Hosts"/> stands for the names of the members.</param>
 /// <param name="Cmdlet">The name of the cmdlet; empty for a manual task.</param>
-internal sealed record Proposal(Message Description, string Cmdlet = "")
+internal sealed record Proposal(Message Description, string Cmdlet)
 {
     private readonly EtcdActionKind? _kind;
 
@@ -18,7 +20,22 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
     /// <summary>Why the step cannot be taken now; null if nothing is known to block it.</summary>
     public string? Blocker { get; init; }
 
-    /// <summary>The rest of the procedure that this step begins.</summary>
+    /// <summary>The hosts and the shell commands of a manual task.</summary>
+    public Message Instructions { get; init; } = Message.Empty;
+
+    /// <summary>What a manual task and its commands do. A cmdlet needs none, except for what it cannot check itself.</summary>
+    public Effect Effects { get => field | Instructions.Effects; init; }
+
+    /// <summary>The only etcd manifest that the step leaves in the kubelet's folder; null if it does not choose one.</summary>
+    public string? Manifest { get; init; }
+
+    /// <inheritdoc cref="OrElse"/>
+    public Proposal? Alternative { get; init; }
+
+    /// <inheritdoc cref="Behind"/>
+    public (Proposal Step, Condition? HasFailed)? Preferred { get; init; }
+
+    /// <summary>The rest of the procedure that this step begins. No status checks it, so its commands must guard themselves.</summary>
     public Message Sequel { get; init; } = Message.Empty;
 
     /// <summary>The most general one comes first.</summary>
@@ -58,6 +75,15 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
 
     public Proposal With(string name, object value) => this with { Arguments = [.. Arguments, (name, value)] };
 
+    public bool Has(Effect anyOf) => (Effects & anyOf) != 0;
+
+    /// <summary>Adds another way to the same end, which the planner takes if this one does not help or cannot run.</summary>
+    public Proposal OrElse(Proposal other) => this with { Alternative = Alternative?.OrElse(other) ?? other };
+
+    /// <summary>Postpones the step with a condition, unless the preferred step cannot run.</summary>
+    /// <param name="hasFailed">Null to leave the step out instead.</param>
+    public Proposal Behind(Proposal preferred, Condition? hasFailed) => this with { Preferred = (preferred, hasFailed) };
+
     public Proposal As(EtcdActionKind kind) => this with { Kind = kind };
 
     /// <summary>Keeps an earlier blocker.</summary>
@@ -71,23 +97,42 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
     public Proposal After(Message task) => this with { Description = task, NeedsPreparation = true };
 
     /// <summary>Returns a copy that applies only if the operator confirms a condition.</summary>
-    public Proposal If(Condition condition)
-        => Conditions.Contains(condition) ? this : this with { Conditions = [condition, .. Conditions] };
+    public Proposal If(Condition condition) => this with
+    {
+        Conditions = Conditions.Contains(condition) ? Conditions : [condition, .. Conditions],
+        Alternative = Alternative?.If(condition),
+    };
 
     /// <summary>
     /// Returns a copy that gives up data. The condition asks what EtcdHa cannot observe, and what the operator can answer.
     /// </summary>
     /// <param name="data">The words after "You lose".</param>
-    public Proposal Discarding(string data, Condition condition) => If(condition) with { DataLoss = data };
+    public Proposal Discarding(string data, Condition condition)
+        => If(condition) with { DataLoss = data, Alternative = Alternative?.Discarding(data, condition) };
 
-    /// <summary>Returns a copy that prepares another step, and therefore has that step's conditions.</summary>
-    public Proposal Preparing(Proposal step) => this with { Conditions = step.Conditions, Members = step.Members };
+    /// <summary>Returns a copy that prepares another step. It loses nothing, so it lacks that step's questions about data.</summary>
+    public Proposal Preparing(Proposal step)
+    {
+        const EtcdActionCondition AboutHosts = EtcdActionCondition.HostIsGone | EtcdActionCondition.NoOtherMemberExists;
+        IEnumerable<Condition> inherited = step.Conditions.Where(one => one.Postpones || AboutHosts.HasFlag(one.Question.Answer));
+        return this with { Conditions = [.. inherited.Union(Conditions)] };
+    }
 
     /// <summary>Returns a copy whose description ends with a sentence about a side effect.</summary>
     public Proposal Noting(Message sentence) => this with { Description = Description + " " + sentence };
 
+    /// <summary>Returns a copy with further commands, which name their hosts.</summary>
+    public Proposal Then(Message instructions) => this with { Instructions = Instructions + instructions };
+
     /// <summary>Returns the same step as a manual task.</summary>
-    public Proposal ByHand(Message instructions) => Noting(instructions) with { Cmdlet = "", Request = null, Kind = Kind };
+    public Proposal ByHand(Message instructions) => this with
+    {
+        Instructions = instructions,
+        Members = Members.Count > 0 || Request is RestoreRequest ? Members : Request!.Targets,
+        Cmdlet = "",
+        Request = null,
+        Kind = Kind,
+    };
 
     public EtcdAction ToAction(ClusterFacts facts, EtcdActionTiming timing)
     {
@@ -99,15 +144,18 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
             Kind = Kind,
             Timing = timing,
             Clauses = [.. Conditions.Select(StepText.Of).OfType<string>()],
-            Task = Description,
-            Sequel = Sequel,
+            Task = Named(Description),
+            Details = Named(Instructions),
+            Sequel = Named(Sequel),
+            Key = (Named(Description), Named(Instructions), Blocker, new ConditionSet(Conditions)),
             Members = [.. Members.Select(m => m.Name)],
             DataLoss = TerminalText.Line(DataLoss, TerminalText.MaxSentence),
         };
         if (Blocker is not null)
         {
             string blocker = TerminalText.Line(Finding.AsEvidence(Blocker.Trim()), TerminalText.MaxSentence);
-            return action with { Blocker = blocker, Task = Description.Summary("").TrimEnd(), Sequel = Message.Empty };
+            string task = action.Task.Summary("").TrimEnd();
+            return action with { Blocker = blocker, Task = task, Details = Message.Empty, Sequel = Message.Empty };
         }
 
         if (Cmdlet.Length == 0)
@@ -117,7 +165,7 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
 
         if (NeedsPreparation)
         {
-            return action with { Task = Description + " Then run:" + CommandLine(topology, stagingPath) };
+            return action with { Details = "Then run:" + (Message)CommandLine(topology, stagingPath) };
         }
 
         Dictionary<string, object?> parameters = ImportsFromHost ? [] : new() { ["Topology"] = topology };
@@ -127,7 +175,8 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
             parameters[name] = value is Placeholder ? null : value;
         }
 
-        return action with { Cmdlet = Cmdlet, CommandLine = CommandLine(topology, stagingPath), Parameters = parameters };
+        CommandLine command = CommandLine(topology, stagingPath);
+        return action with { Cmdlet = Cmdlet, CommandLine = command, Parameters = parameters, Key = (command, action.Key) };
     }
 
     public CommandLine CommandLine(EtcdTopology topology, string stagingPath)
@@ -153,4 +202,6 @@ internal sealed record Proposal(Message Description, string Cmdlet = "")
             .WithPaths(AllArguments.Where(given => given.Name is "Path" or "BackupPath").Select(given => given.Value as string));
         return PipedTo is null ? command : command.Append($"| {PipedTo}");
     }
+
+    private Message Named(Message text) => ShellSteps.Naming(text, Members);
 }

@@ -34,7 +34,24 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public static string Names(IEnumerable<EtcdMember> members) => string.Join(", ", members);
 
-    public static Proposal Manual(Message description, params IReadOnlyList<EtcdMember> members) => new(description) { Members = members };
+    /// <summary>Returns a task without shell commands.</summary>
+    public static Proposal Manual(Effect effects, Message description, params IReadOnlyList<EtcdMember> members)
+        => new(description, "") { Effects = effects, Members = members };
+
+    /// <summary>Returns a task whose commands run as root on the members' hosts.</summary>
+    public static Proposal Shell(Effect effects, string description, IReadOnlyList<EtcdMember> members, params IEnumerable<string> commands)
+        => Shell(description, members, ShellSteps.Step(effects, ShellSteps.OnHosts, commands));
+
+    /// <summary>Returns a task whose instructions name their hosts. Its effects are those of their commands.</summary>
+    public static Proposal Shell(string description, IReadOnlyList<EtcdMember> members, Message instructions)
+        => new(description, "") { Instructions = instructions, Members = members };
+
+    /// <summary>Returns a task whose commands run as root on control plane hosts.</summary>
+    public static Proposal Shell(string description, IReadOnlyList<ControlPlaneCheck> hosts, params IEnumerable<CommandLine> commands)
+    {
+        string names = string.Join(", ", hosts.Select(host => host.Host));
+        return Shell(description, [.. hosts.Select(host => host.Member).OfType<EtcdMember>()], ShellSteps.Step($"On {names}, run:", commands));
+    }
 
     public static Proposal Inspect(string description, string cmdlet) => new(description, cmdlet) { Kind = EtcdActionKind.Inspect };
 
@@ -42,16 +59,17 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Returns the first step for a host that alone differs from the others.</summary>
     public static Proposal FindCause(EtcdMember member)
-        => Manual($"Find out who has changed the host of {member}. If it was nobody in your team, see about_EtcdHa_BreakIn.", member);
+        => Manual(Effect.Reads, $"Find out who has changed the host of {member}. If it was nobody in your team, see about_EtcdHa_BreakIn.", member);
 
     public static string HostsOf(IReadOnlyList<EtcdMember> members) => $"the {(members.Count == 1 ? "host" : "hosts")} of {Names(members)}";
 
     public static Proposal Reconnect(params IReadOnlyList<EtcdMember> members)
-        => Manual($"Start {HostsOf(members)}, or fix the network or the SSH login.", members)
+        => Manual(Effect.MayStartPod, $"Start {HostsOf(members)}, or fix the network or the SSH login.", members)
             .As(EtcdActionKind.Reconnect).If(Questions.HostCanReturn);
 
     /// <summary>For members whose etcd runs, but can be reached neither directly nor through SSH.</summary>
     public static Proposal OpenRoute(EtcdTopology topology, params IReadOnlyList<EtcdMember> members) => Manual(
+        Effect.ChangesHost,
         $"etcd is running, but this computer cannot reach it. On {HostsOf(members)}, "
             + $"{EtcdRoute.Remedies(string.Join(" and ", members.Select(member => member.EffectiveClientPort(topology)).Distinct()))}.",
         members);
@@ -175,7 +193,7 @@ internal sealed class Proposals(ClusterFacts facts)
     {
         const string ByHand = "check the etcd version, dataDir and extraArgs in the topology file, and remove unknownSettings.";
         return facts.HostOf(member)?.Etcd.NextStart is null
-            ? Manual($"To supply the settings, {ByHand}")
+            ? Manual(Effect.Reads, $"To supply the settings, {ByHand}")
             : Refresh() with
             {
                 Description = "When the manifest is correct, read it again.",
@@ -263,32 +281,40 @@ internal sealed class Proposals(ClusterFacts facts)
         => OnMembers($"Restart etcd on {member}.", "Restart-EtcdMember", new RestartRequest([member]));
 
     public static Proposal StartKubelet(params IReadOnlyList<EtcdMember> members)
-        => OnMembers($"Start the kubelet on {Names(members)}.", "Install-EtcdKubeletService", new(ConfigureKubelet, members));
+        => OnMembers($"Start the kubelet on {ShellSteps.Hosts}.", "Install-EtcdKubeletService", new(ConfigureKubelet, members));
 
-    public static Proposal StartKubeletWithoutEtcd(params IReadOnlyList<EtcdMember> members) => Manual(
-        ShellSteps.Step(
-            $"On {Names(members)}, start the kubelet without etcd, and then run Get-EtcdCluster again:", MoveManifestAside,
-            "systemctl start kubelet"),
-        members);
-
-    /// <summary>Unlike Stop-EtcdMember, this needs neither an answer from etcd nor a majority of the hosts.</summary>
-    public Proposal StopByHand(string reason, params IReadOnlyList<HostFacts> hosts)
+    public static Proposal StartKubeletWithoutEtcd(params IReadOnlyList<EtcdMember> members)
     {
-        EtcdMember[] members = [.. hosts.Select(host => host.Member)];
-        return Manual(ShellSteps.Step($"{reason} On {Names(members)}, run:", StopCommands(hosts[0].Unit?.Name)), members)
-            .As(EtcdActionKind.Stop);
+        Proposal start = Shell(Effect.StopsEtcd, "Start the kubelet without etcd.", members, MoveManifestAside, "systemctl start kubelet");
+        return start with { Sequel = "Then run Get-EtcdCluster again." };
     }
 
-    public string[] StopCommands(string? unit) => Topology.ManagedBy == EtcdManager.Systemd
-        ? [$"systemctl stop {PosixShell.Word(unit ?? "etcd")}"]
-        : [MoveManifestAside, "timeout 120 " + ShellSteps.Shell("while pgrep --ns 1 --nslist net -x etcd >/dev/null; do sleep 1; done")];
+    /// <summary>Unlike Stop-EtcdMember, this needs neither an answer from etcd nor a majority of the hosts.</summary>
+    /// <param name="then">Commands that follow the stop on each host.</param>
+    public Proposal StopByHand(string reason, IReadOnlyList<HostFacts> hosts, params IReadOnlyList<CommandLine> then)
+        => Shell(reason, [.. hosts.Select(host => host.Member)], StopCommands(hosts, then)).As(EtcdActionKind.Stop);
+
+    /// <summary>Each host gets the name of its own unit.</summary>
+    public Message StopCommands(IReadOnlyList<HostFacts> hosts, params IReadOnlyList<CommandLine> then) => Message.Join(
+        from host in hosts
+        group host.Member by host.Unit?.Name into same
+        select ShellSteps.Step($"On {Names(same)}, run:", [.. StopCommands(same.Key), .. then]));
+
+    /// <param name="unit">Null if it is unknown, or if etcd is a static pod.</param>
+    public CommandLine[] StopCommands(string? unit)
+    {
+        const string Wait = "while pgrep --ns 1 --nslist net -x etcd >/dev/null; do sleep 1; done";
+        return Topology.ManagedBy == EtcdManager.Systemd
+            ? ShellSteps.Sudo(Effect.StopsEtcd, $"systemctl stop {PosixShell.Word(unit ?? "etcd")}")
+            : ShellSteps.Sudo(Effect.StopsEtcd, MoveManifestAside, "timeout 120 " + ShellSteps.Shell(Wait));
+    }
 
     public Proposal StopEmptyVoter(HostFacts host) => StopByHand(
         Topology.Members.Count == 1
             ? "Stop etcd, so that it cannot start with incomplete data."
             : $"Before any other member starts, stop etcd on {host.Member}. Without its data, it would help a member that lacks the "
                 + "latest writes to become the leader.",
-        host);
+        [host]);
 
     public Proposal Backup(string description) => new Proposal(description, "Backup-EtcdCluster").As(EtcdActionKind.Backup)
         .When(facts.HasQuorum && !facts.View.IsCorrupt).With("Path", facts.BackupFolder ?? "./backups");
@@ -306,7 +332,7 @@ internal sealed class Proposals(ClusterFacts facts)
     public Proposal InstallManifest(params IReadOnlyList<EtcdMember> members)
     {
         Proposal install = OnMembers(
-            $"Install the manifest on {Names(members)}. etcd keeps its data.", "Install-EtcdCluster", new(Install, members))
+            $"Install the manifest on {ShellSteps.Hosts}. etcd keeps its data.", "Install-EtcdCluster", new(Install, members))
             .When(members.All(facts.CanRestart));
         install = members.Any(facts.Runs) ? install : install.As(EtcdActionKind.Start);
         if (members.Any(m => facts.HostOf(m) is { HasExitedWithEditedManifest: true }))
@@ -315,6 +341,22 @@ internal sealed class Proposals(ClusterFacts facts)
         }
 
         return EtcdIds.AreUnique(Topology) ? install : install.With("StaleData", nameof(EtcdStaleData.Adopt));
+    }
+
+    /// <summary>Returns the steps for first members that have never started: find out why, and then install again.</summary>
+    public Proposal[] FinishInstallation(params IEnumerable<EtcdMember> members)
+        => [ReadLogOfJoining(members), OnCluster("Finish the installation.", "Install-EtcdCluster", Install).As(EtcdActionKind.Start)];
+
+    public Proposal ReadLogOfJoining(params IEnumerable<EtcdMember> members)
+        => ReadLog([.. members.Where(member => facts.HostOf(member) is { } host && CauseFindings.IsCrashLooping(facts, host))])
+            .Noting($"The cause is often a value in {Settings}.");
+
+    /// <summary>Returns kubeadm's commands that replace some certificates of a node. They help only with stacked etcd.</summary>
+    public Proposal Reissue(EtcdMember member, IReadOnlyList<string> names)
+    {
+        string description = $"Issue {string.Join(" and ", names)} again. etcd/ca.crt and etcd/ca.key must be the cluster's.";
+        return Shell(description, [member], new KubeadmInstructions(facts).Reissue(member, names))
+            .When(Topology.ManagedBy == EtcdManager.Kubeadm);
     }
 
     public static Proposal ReplaceCa(EtcdMember member)
@@ -411,9 +453,16 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Returns the command that replaces the running members' data with that of one member.</summary>
     public Proposal RollBackTo(EtcdMember survivor)
-        => Restore($"Restore the cluster from the data of {survivor}.", new([]) { Survivor = survivor.Name }, replacesRunning: true)
+        => Restore($"Restore the cluster from {DataOf(survivor)}.", new([]) { Survivor = survivor.Name }, replacesRunning: true)
             .Discarding(
                 "data that only the other members have; it is renamed, not deleted", Questions.MemberHasCorrectData.About(survivor));
+
+    /// <summary>Names a member's data with its revision.</summary>
+    public string DataOf(EtcdMember member)
+    {
+        DataCopy? copy = facts.Copies.FirstOrDefault(one => one.Kind == EtcdDataCopyKind.Member && one.Host == member);
+        return copy?.ToString() ?? $"the data of {member}";
+    }
 
     /// <summary>Returns a snapshot with the switches without which a restore refuses it.</summary>
     public RestoreRequest SourceOf(SavedSnapshot saved) => new([])

@@ -36,6 +36,7 @@ internal static class Questions
     public static readonly Question ManifestsWereMoved = new(Answer.ChangeIsUnwanted, "the manifests were moved away by hand");
 
     public static readonly Question MemberWasUpgraded = new(Answer.ChangedElsewhere, "{0} was upgraded on purpose");
+    public static readonly Question OtherManifestIsCorrect = new(Answer.ChangedElsewhere, "{0} has the correct settings");
     public static readonly Question HostsWereChanged = new(Answer.ChangedElsewhere, "the hosts were changed on purpose");
     public static readonly Question ShouldBeControlPlane = new(Answer.ChangedElsewhere, "{0} should be a control plane node too");
     public static readonly Question HostKeepsNewAddress = new(Answer.ChangedElsewhere, "the host keeps its new address");
@@ -58,8 +59,7 @@ internal static class Questions
         new(Answer.DataIsUnwanted, "the data of this cluster ({0}) is the one that Kubernetes needs");
     public static readonly Question DirectoryHasWantedData = new(Answer.DataIsUnwanted, "{0} has the data that you want");
     public static readonly Question MemberDataIsUnwanted = new(Answer.DataIsUnwanted, "the data of {0} is not needed");
-    public static readonly Question MemberHasCorrectData =
-        new(Answer.DataIsUnwanted, "{0} has the correct data, and the data of the other members is not needed");
+    public static readonly Question MemberHasCorrectData = new(Answer.DataIsUnwanted, "{0} has the correct data");
     public static readonly Question NoSideIsCorrect = new(Answer.DataIsUnwanted, "no side has the correct data");
 
     public static readonly Question DatabaseStaysLarge = new(Answer.ProblemPersists, "the database stays too large");
@@ -96,11 +96,21 @@ internal static class Questions
         new(Answer.NoNewerCopyExists, "you have no newer copy than those that the status lists");
 
     public static readonly Question DataWasReplaced = new(Answer.PresentDataIsWanted, "etcd's data was replaced while the API server ran");
+    public static readonly Question SideIsCorrect = new(Answer.PresentDataIsWanted, "the cluster on {0} has the correct data");
+    public static readonly Question DiskDataIsUnwanted = new(Answer.PresentDataIsWanted, "etcd should go on without that disk");
+    public static readonly Question ManifestIsCorrect = new(Answer.PresentDataIsWanted, "{0} has the correct settings");
     public static readonly Question PresentDataIsCorrect =
         new(Answer.PresentDataIsWanted, "the data that the cluster serves now ({0}) is correct");
     public static readonly Question DataAfterBreakIsWanted =
         new(Answer.PresentDataIsWanted, "you need the data from after the cluster went back in time or started empty");
 
+    public static readonly Question DiskHasCorrectData = new(Answer.EarlierDataIsWanted, "the disk has the data that you need");
+    public static readonly Question UnlistedDataIsWanted =
+        new(Answer.EarlierDataIsWanted, "you need the data on {0}, which the running cluster does not list");
+    public static readonly Question OtherDirectoryIsCorrect =
+        new(Answer.EarlierDataIsWanted, "{0} has the data that you need, and the present data is wrong");
+    public static readonly Question DataWasLost = new(Answer.EarlierDataIsWanted, "objects are missing that nobody has deleted");
+    public static readonly Question LostHostsAreCorrect = new(Answer.EarlierDataIsWanted, "the cluster on {0} has the correct data");
     public static readonly Question PresentDataIsWrong =
         new(Answer.EarlierDataIsWanted, "the data that the cluster serves now ({0}) is wrong");
     public static readonly Question DataBeforeBreakIsWanted =

@@ -47,7 +47,8 @@ internal static class QuorumFindings
             && !facts.ListVerdict.Is(MemberListDoubt.StartedAlone);
         Proposal confirm = facts.Commands.Refresh().Helps
             ? facts.Commands.ConfirmMemberList()
-            : Proposals.Manual("Import the cluster again into a new folder. It now has a quorum, and can report its members.");
+            : Proposals.Manual(
+                Effect.Reads, "Import the cluster again into a new folder. It now has a quorum, and can report its members.");
         IEnumerable<Proposal> alone = canConfirm ? [.. isEmpty ? RestoreAdvice.Of(facts) : [], confirm] : [];
 
         // Unless these members serve their data, the other nodes may have it.
@@ -107,18 +108,13 @@ internal static class QuorumFindings
         select new Finding(
             PeersDisconnected, Warning, null,
             $"{link.One} and {link.Other} cannot reach each other, so the cluster may lose its quorum if the leader fails",
-            Proposals.Manual($"Allow connections between {link.One} and {link.Other} on the peer port.", link.One, link.Other));
+            Proposals.Manual(
+                Effect.ChangesHost, $"Allow connections between {link.One} and {link.Other} on the peer port.", link.One, link.Other));
 
     public static IEnumerable<Finding> OfQuorumLoss(ClusterFacts facts)
     {
-        if (facts.HasQuorum || !CanJudgeMembers(facts))
+        if (facts.HasQuorum || !CanJudgeMembers(facts) || CertificateFindings.IsClientRefused(facts))
         {
-            yield break;
-        }
-
-        if (CertificateFindings.OfRefusedClient(facts) is { } refused)
-        {
-            yield return refused;
             yield break;
         }
 
@@ -128,9 +124,10 @@ internal static class QuorumFindings
             yield break;
         }
 
-        IEnumerable<Proposal> recovery = UnfinishedRestore.Of(facts) is { HoldsCluster: true }
-            ? [Proposals.Manual("Start the members.").Blocked("the unfinished restore must be resumed or abandoned first")]
-            : [.. StartVerdict.EmptyVoters(facts).Select(facts.Commands.StopEmptyVoter), .. Recovery(facts)];
+        // Starting the members would abandon the restore without saying so.
+        bool isRestoring = UnfinishedRestore.Of(facts) is { HoldsCluster: true };
+        IEnumerable<Proposal> recovery =
+            isRestoring ? [] : [.. StartVerdict.EmptyVoters(facts).Select(facts.Commands.StopEmptyVoter), .. Recovery(facts)];
         string reached = string.Join(", ", Reached(facts.Quorum).Select(m => m.Name));
         bool mayLackMembers = facts.ListVerdict.Is(MemberListDoubt.MayBeIncomplete);
         (EtcdFindingId id, string evidence) = facts.Quorum.HasQuorum switch
@@ -143,7 +140,8 @@ internal static class QuorumFindings
         };
         yield return new(id, Critical, null, evidence, mayLackMembers ? recovery.Select(facts.Commands.IfNoOtherMember) : recovery)
         {
-            IsSymptom = true,
+            IsSymptom = !isRestoring,
+            CausedBy = isRestoring ? RestoreUnfinished : null,
         };
     }
 
@@ -175,7 +173,7 @@ internal static class QuorumFindings
             IEnumerable<string> causes = SameCause.Merge(failed, member => member.Name, member => facts.StatusOf(member).Reason + ".");
             return new(
                 NeverStarted, Critical, null, $"the cluster is installed, but has never started: {string.Join(' ', causes)}",
-                MemberFindings.FinishInstallation(facts, failed));
+                facts.Commands.FinishInstallation(failed));
         }
 
         Proposal install = facts.Commands.OnCluster("Install the cluster.", "Install-EtcdCluster", ClusterOperation.Install);
@@ -267,10 +265,9 @@ internal static class QuorumFindings
         return
         [
             .. start,
-            .. start.Any(facts.LeadsOn) ? [] : (Proposal[])[Investigate(facts, intact), .. EndHanging(facts, intact)],
+            .. start.Any(step => step.Helps) ? [] : (Proposal[])[Investigate(facts, intact), .. EndHanging(facts, intact)],
             .. reconnect,
-            .. RestoreAdvice.Of(facts).Where(p => p.Kind != EtcdActionKind.Refresh).Select(
-                p => p.If(Questions.QuorumCannotReturn)),
+            .. RestoreAdvice.Of(facts).Select(step => step.If(Questions.QuorumCannotReturn)),
         ];
     }
 
@@ -291,10 +288,10 @@ internal static class QuorumFindings
         from host in survivors
         where host is { MayHaveUnsavedWrites: true, IsDamaged: false, Position: not null }
         where host.Etcd is { IsKubeletRunning: false, Manifest: not null }
-        let start = ShellSteps.Step(
-            $"Start etcd once, because its last writes may be only in its write-ahead log. On {host.Member}, run:",
-            "systemctl start kubelet")
-        select Proposals.Manual(start, host.Member).As(EtcdActionKind.Start).When(facts.Hosts.All(other => other.Restore is null));
+        where facts.Hosts.All(other => other.Restore is null)
+        select Proposals.Shell(
+            Effect.MayStartPod, "Start etcd once, because its last writes may be only in its write-ahead log.", [host.Member],
+            "systemctl start kubelet").As(EtcdActionKind.Start);
 
     // A member that was down keeps an old member list. The cluster may still have a quorum on nodes that have joined since.
     private static IEnumerable<Proposal> IfMemberListIsCurrent(ClusterFacts facts, IEnumerable<Proposal> restores)
@@ -305,7 +302,8 @@ internal static class QuorumFindings
             return restores;
         }
 
-        Proposal import = Proposals.Manual("Import the cluster from one of them into a new folder, and run Get-EtcdCluster there.")
+        Proposal import = Proposals
+            .Manual(Effect.Reads, "Import the cluster from one of them into a new folder, and run Get-EtcdCluster there.")
             .Noting($"The member list may be outdated, because it still has {Proposals.Names(left)}, which left the control plane.");
         return [facts.Commands.IfOtherMember(import), .. restores.Select(facts.Commands.IfNoOtherMember)];
     }
@@ -341,6 +339,7 @@ internal static class QuorumFindings
     {
         EtcdMember[] members = [.. intact.Select(h => h.Member)];
         return Proposals.Manual(
+            Effect.Reads,
             facts.AreAllAwaitingFirstQuorum
                 ? "etcd is running, but has had no quorum since it started. Check that the hosts can reach each other on the peer port, "
                     + "and read etcd's log with Get-EtcdLog. A member that was removed from the cluster does not count toward the quorum."
@@ -356,7 +355,7 @@ internal static class QuorumFindings
         where host.IsAwaitingFirstQuorum
             && host.Etcd is { Own.Count: 1, Manifest: not null, IsKubeletRunning: true, LacksDataFiles: false }
             && NextStartRule.Refusal(host.HostName, facts.Topology, host.Member, host.Etcd) is null
-        let kill = ShellSteps.Step("Kill etcd on its host. The kubelet starts it again:", $"kill -KILL {host.Etcd.Own[0].Id}")
-        select Proposals.Manual(kill, host.Member).As(EtcdActionKind.Start)
+        let kill = $"kill -KILL {host.Etcd.Own[0].Id}"
+        select Proposals.Shell(Effect.RestartsEtcd, "Kill etcd. The kubelet starts it again.", [host.Member], kill).As(EtcdActionKind.Start)
             .If(Questions.MemberStaysSilent.About(host.Member));
 }

@@ -13,11 +13,6 @@ internal static class RestoreAdvice
     public static IEnumerable<Proposal> Of(ClusterFacts facts)
     {
         List<Proposal> steps = [.. Restores(facts)];
-        if (StepCheck.Prerequisite(facts) is { Helps: true } first)
-        {
-            string reason = first.Kind == EtcdActionKind.Refresh ? "the topology must be refreshed first" : "a restore needs the kubelet";
-            steps = [first, .. steps.Select(step => step.Kind == EtcdActionKind.Restore ? step.Blocked(reason) : step)];
-        }
 
         // New hosts would take the cluster away from another manager, so they are then the last option.
         if (!facts.CanLock)
@@ -34,6 +29,13 @@ internal static class RestoreAdvice
     /// <summary>Returns the restore from a copy, with what only the operator knows about it, or the step that fetches the copy.</summary>
     /// <param name="replacesRunning">See <see cref="Proposals.Restore"/>.</param>
     public static Proposal Use(ClusterFacts facts, DataCopy copy, bool? replacesRunning = null)
+    {
+        Proposal step = FetchOrRestore(facts, copy, replacesRunning);
+        return step.Kind == EtcdActionKind.Restore ? Question(facts, copy, step) : step;
+    }
+
+    /// <summary>Like <see cref="Use"/>, for a caller that states the loss and asks its own question.</summary>
+    public static Proposal FetchOrRestore(ClusterFacts facts, DataCopy copy, bool? replacesRunning)
     {
         if (copy.Damaged is not null)
         {
@@ -62,12 +64,13 @@ internal static class RestoreAdvice
             };
         }
 
-        return Question(facts, copy, facts.Commands.Restore(description, OnRemainingHosts(facts, source), replacesRunning));
+        return facts.Commands.Restore(description, OnRemainingHosts(facts, source), replacesRunning);
     }
 
     /// <summary>Returns the writes that a restore from a member loses, as the words after "You lose".</summary>
-    public static string LossOf(HostFacts survivor) => $"writes that had not reached {survivor.Member}"
-        + (survivor.MayHaveUnsavedWrites ? ", and, if its etcd has crashed, its last writes, which are only in its write-ahead log" : "");
+    public static string LossOf(HostFacts survivor) => survivor.MayHaveUnsavedWrites
+        ? $"writes that had not reached the database of {survivor.Member}, even if its write-ahead log has them"
+        : $"writes that had not reached {survivor.Member}";
 
     // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
     private static RestoreRequest OnRemainingHosts(ClusterFacts facts, RestoreRequest source) => facts.CanLock
@@ -81,16 +84,19 @@ internal static class RestoreAdvice
             [.. facts.Hosts.Where(h => h is { HasLeftControlPlane: true, OtherDatabases.Count: > 0 }).Select(h => h.Member)];
         string task = $"On {Proposals.Names(bare)}, move etcd's manifest to {MemberSteps.StoppedManifestPath}, and the other manifests "
             + $"back to {EtcdTopology.DefaultManifestDirectory}.";
-        return Proposals.Manual(task, bare).If(Questions.ManifestsWereMoved).When(bare.Length > 0);
+        return Proposals.Manual(Effect.ChangesHost, task, bare).If(Questions.ManifestsWereMoved).When(bare.Length > 0);
     }
 
     private static Proposal OnNewHosts(ClusterFacts facts)
     {
         EtcdMember[] lost = [.. facts.Topology.Members.Where(member => !facts.CanChange(member))];
         Proposal edit = Proposals.Manual(
+            Effect.Reads,
             $"Set up new hosts for {Proposals.Names(lost)}, put their addresses in the topology, and run Get-EtcdCluster again.", lost);
-        Proposal move = Proposals.Manual("Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for "
-            + $"each of {Proposals.Names(facts.Topology.Members)}. See about_EtcdHa_DisasterRecovery.");
+        Proposal move = Proposals.Manual(
+            Effect.Reads,
+            "Restore a backup on new hosts, which EtcdHa then manages: use -Address with a new address for "
+                + $"each of {Proposals.Names(facts.Topology.Members)}. See about_EtcdHa_DisasterRecovery.");
         Proposal step = facts.Topology.ManagedBy == EtcdManager.EtcdHa
             ? edit
             : Losing(facts, move.As(EtcdActionKind.Restore), "writes made since the backup");
@@ -213,7 +219,7 @@ internal static class RestoreAdvice
         if (copy.Kind is not (EtcdDataCopyKind.ScheduledBackup or EtcdDataCopyKind.Directory))
         {
             return copy.Snapshot?.Backup is { IsEncrypted: true }
-                ? Proposals.Manual($"Decrypt {copy.Path} with Unprotect-EtcdSnapshot, and then run this command again.")
+                ? Proposals.Manual(Effect.Reads, $"Decrypt {copy.Path} with Unprotect-EtcdSnapshot, and run this command again.")
                     .As(EtcdActionKind.FetchCopy)
                 : null;
         }
@@ -273,9 +279,8 @@ internal static class RestoreAdvice
         long? newest = copy.Relation == Relation.History ? facts.History.Highest : null;
         string writes = copy.Snapshot is null ? LossOf(facts.HostOf(copy.Host!)!) : "writes made since the snapshot";
         return writes
-            + string.Create(
-                CultureInfo.InvariantCulture, $" (after revision {revision}{(newest > revision ? $", up to at least {newest}" : "")})")
-            + (copy.IsReadable ? "" : "; the restore verifies the member's database before it replaces any data");
+            + (newest > revision ? $" (revisions {revision + 1} to at least {newest})" : "")
+            + (copy.IsReadable ? "" : ". The restore verifies the member's database before it replaces any data");
     }
 
     // The histories of a running cluster and the source have diverged, so even a source with a higher revision lacks some writes.
@@ -284,24 +289,21 @@ internal static class RestoreAdvice
         if (facts.IsSplit)
         {
             return restore.Discarding(
-                $"{writes}, and the data of all sides, which is renamed", Questions.NoSideIsCorrect);
+                $"{writes}. The data of all sides is renamed, and replaced", Questions.NoSideIsCorrect);
         }
 
         string kept = facts.Topology.ManagedBy == EtcdManager.Systemd ? "renamed" : "saved as a snapshot";
         return facts.HasQuorum
             ? restore.Discarding(
-                $"{writes}, and the data that the cluster serves now, which is {kept}",
+                $"{writes}. The data that the cluster serves now is {kept}, and replaced",
                 Questions.PresentDataIsWrong.About(facts.PresentData))
             : restore.Discarding(writes, Questions.NoNewerCopyExists);
     }
 
     private static Proposal OfUnknownSnapshot(ClusterFacts facts)
     {
-        bool mayHaveData = facts.HasQuorum
-            || facts.OwnHosts.Any(host => MemberStatuses.IsDataUninspected(facts.View, host.Member, host.Etcd));
-        string reason = facts.NeedsRollback || mayHaveData ? "" : ", because no reachable member has usable data";
         string hint = facts.Backups is null ? " To list your backups here, add -BackupPath." : "";
-        Proposal restore = facts.Commands.Restore($"Restore the cluster from a backup{reason}.{hint}", OnRemainingHosts(facts, new([])));
+        Proposal restore = facts.Commands.Restore($"Restore the cluster from a backup.{hint}", OnRemainingHosts(facts, new([])));
         return Losing(facts, restore, "writes made since the snapshot");
     }
 }

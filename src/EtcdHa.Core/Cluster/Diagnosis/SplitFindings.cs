@@ -1,97 +1,140 @@
-using System.Globalization;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingSeverity;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
-/// <summary>Diagnoses hosts that no longer form one cluster. Only the operator can choose the data to keep.</summary>
+/// <summary>Diagnoses hosts that no longer form one cluster. Only the operator can choose the side to keep.</summary>
 internal static class SplitFindings
 {
+    /// <summary>Reports several clusters that accept writes, whether on the topology's hosts or on those that were declared lost.</summary>
     public static IEnumerable<Finding> OfSplit(ClusterFacts facts)
     {
-        if (!facts.IsSplit || UnfinishedRule.IsRestoring(facts))
+        bool isSplit = facts.IsSplit && !UnfinishedRule.IsRestoring(facts);
+        if (!isSplit && facts.ReturnedHosts.Count == 0)
         {
             yield break;
         }
 
         // A side that a restore has made from the other one is probably the cluster now.
-        string[] earlierIds = [.. facts.OwnHosts.Select(host => host.ClusterId).Append(facts.ClusterId).OfType<string>()];
-        IReadOnlyList<EtcdMember>[] sides = [.. facts.Sides.OrderBy(side => !IsRestored(side))];
-        IEnumerable<Proposal> keep = sides.SelectMany(side => Keep(facts, side, [.. sides.SelectMany(other => other).Except(side)]));
+        List<Side> sides = isSplit
+            ? [.. facts.Sides.OrderBy(side => !IsRestored(facts, side)).Select(side => SideOf(facts, side))]
+            : [SideOf(facts, [.. facts.Topology.Members.Where(member => !facts.ReturnedHosts.Any(host => host.Address == member.Address))])];
+        sides.AddRange(facts.ReturnedHosts.GroupBy(host => host.ClusterId).Select(SideOf));
         yield return new(
             EtcdFindingId.SeparateClusters, Critical, null,
-            $"the hosts run {sides.Length} separate clusters, and a write to one does not reach the others: "
-                + string.Join("; ", sides.Select(side => Describe(facts, side) + Origin(side))),
-            keep.Concat(RestoreAdvice.Of(facts).Where(step => step.Kind is EtcdActionKind.Restore or EtcdActionKind.FetchCopy)))
+            $"the hosts run {sides.Count} separate clusters, and a write to one does not reach the others. {Describe(sides)}",
+            [.. Choices(facts, sides), .. isSplit ? RestoreAdvice.Of(facts) : []])
         {
             Hold = new("you must choose between the separate clusters first"),
-        };
-
-        string Origin(IReadOnlyList<EtcdMember> side)
-            => IsRestored(side) ? $", and {(side.Count == 1 ? "was" : "were")} created by a restore of the cluster" : "";
-
-        bool IsRestored(IReadOnlyList<EtcdMember> side) => side.Select(facts.HostOf).OfType<HostFacts>().Any(host => host.Records.Any(
-            record => record.ClusterId == host.ClusterId && earlierIds.Any(record.Timeline.IsRestoredSince)));
-    }
-
-    public static IEnumerable<Finding> OfReturnedHosts(ClusterFacts facts)
-    {
-        if (facts.ReturnedHosts.Count == 0)
-        {
-            yield break;
-        }
-
-        string[] addresses = [.. facts.ReturnedHosts.Select(host => host.Address).Distinct()];
-        Message stop = ShellSteps.Step(
-            $"Stop the old etcd. Its data stays, with any writes since the restore. On {string.Join(", ", addresses)}, run:",
-            facts.Commands.StopCommands(unit: null));
-        if (facts.Topology.ManagedBy == EtcdManager.Kubeadm)
-        {
-            stop += "Then take those nodes out of the load balancer. To use them again, reset and join them with kubeadm.";
-        }
-
-        yield return new(
-            EtcdFindingId.SeparateClusters, Critical, null,
-            $"declared lost in a restore, but etcd there serves the replaced cluster {facts.ReturnedHosts[0].ClusterId} again. "
-                + "A write to that cluster does not reach this one",
-            Proposals.Manual(stop).As(EtcdActionKind.Stop))
-        {
-            Members = addresses,
         };
     }
 
     /// <summary>Reports the members with data that the cluster neither lists nor has removed.</summary>
     public static IEnumerable<Finding> OfUnremoved(ClusterFacts facts)
     {
-        EtcdMember[] serving = [.. facts.Topology.Members.Where(facts.IsHealthy)];
-        return facts.ListVerdict.InDoubtWith(HostContent.OwnData).Where(_ => !facts.IsSplit).Select(member => new Finding(
-            EtcdFindingId.MemberDataNewer, Critical, member.Name,
-            "the cluster with the quorum does not list this member, and has never removed it, so they have different data: "
-                + $"{Describe(facts, [member])}; {Describe(facts, serving)}",
-            [.. Keep(facts, [member], serving), .. Keep(facts, serving, [member])]));
-    }
-
-    // Repairing the other members leaves the kept side running. That needs its quorum, so the alternative is a restore from its data.
-    private static IEnumerable<Proposal> Keep(ClusterFacts facts, IReadOnlyList<EtcdMember> kept, IReadOnlyList<EtcdMember> others)
-    {
-        if (kept.Any(facts.IsHealthy) && others is [var other] && StepCheck.Of(facts, Repair(other)) is [{ Blocker: null }])
+        EtcdMember[] unremoved = facts.ListVerdict.InDoubtWith(HostContent.OwnData);
+        if (unremoved.Length == 0 || facts.IsSplit)
         {
-            return [Repair(other)];
+            yield break;
         }
 
-        return facts.FirstAllowed([.. kept.Where(facts.CanChange).Select(facts.Commands.RollBackTo)]);
-
-        Proposal Repair(EtcdMember member) => Proposals.DiscardingDataOf(facts.Commands.Repair(member), member);
+        Side[] sides = [SideOf(facts, unremoved), SideOf(facts, [.. facts.Topology.Members.Where(facts.IsHealthy)])];
+        yield return new(
+            EtcdFindingId.MemberDataNewer, Critical, null,
+            $"the running cluster has other data, because it neither lists nor has removed these members. {Describe(sides)}",
+            Choices(facts, sides))
+        {
+            Members = [.. unremoved.Select(member => member.Name)],
+        };
     }
 
-    private static string Describe(ClusterFacts facts, IReadOnlyList<EtcdMember> side)
+    private static string Describe(IEnumerable<Side> sides) => string.Join(". ", sides.Select(side => $"On {side.Names}: {side.Data}"));
+
+    private static IEnumerable<Proposal> Choices(ClusterFacts facts, IReadOnlyList<Side> sides)
     {
-        ServedData? data = side.Select(member => facts.Served.GetValueOrDefault(member.Name)).MaxBy(served => served?.Revision);
-        string stored = side.Max(member => facts.HostOf(member)?.Position?.Revision) is { } revision
-            ? string.Create(CultureInfo.InvariantCulture, $"data at revision {revision}")
-            : "data that could not be read";
-        return $"{Proposals.Names(side)} {(side.Count == 1 ? "has" : "have")} {data?.ToString() ?? stored}";
+        foreach (Side kept in sides)
+        {
+            Side[] givenUp = [.. sides.Except([kept])];
+            foreach (Side other in givenUp.Where(other => kept.IsLost || other.IsLost))
+            {
+                yield return Stop(facts, other, kept);
+            }
+
+            EtcdMember[] members = [.. givenUp.SelectMany(other => other.Members)];
+            if (!kept.IsLost && members.Length > 0)
+            {
+                yield return Rejoin(facts, members, kept.Members);
+            }
+        }
+    }
+
+    // No cmdlet can do this, because it needs the hosts of both sides in one topology.
+    private static Proposal Stop(ClusterFacts facts, Side side, Side kept)
+    {
+        CommandLine copy = ShellSteps.CopyData(facts.Topology);
+        List<CommandLine> after = [copy];
+        string? unit = facts.Topology.ManagedBy == EtcdManager.Systemd ? new SystemdInstructions(facts).UnitOf(member: null) : null;
+        if (unit is not null)
+        {
+            after.InsertRange(0, ShellSteps.Sudo(Effect.ChangesHost, $"systemctl disable {PosixShell.Word(unit)}"));
+        }
+
+        Message commands = ShellSteps.Step($"On {side.Names}, run:", [.. facts.Commands.StopCommands(unit), .. after]);
+        string sequel = facts.Topology.ManagedBy == EtcdManager.Kubeadm
+            ? "Then take those nodes out of the load balancer. To use them again, reset and join them with kubeadm."
+            : $"Then check that all API servers use {kept.Names}.";
+        if (kept.IsLost)
+        {
+            sequel += $" Import the cluster from {kept.Names} into a new folder, and run Get-EtcdCluster there.";
+        }
+
+        Proposal stop = Proposals.Shell($"Stop etcd on {side.Names}, and copy its data to /root.", side.Members, commands);
+        Question isCorrect = kept.IsLost ? Questions.LostHostsAreCorrect : Questions.SideIsCorrect;
+        return stop.As(EtcdActionKind.Stop).Discarding($"the writes that only reached {side.Names}", isCorrect.About(kept.Names)) with
+        {
+            Sequel = sequel,
+        };
+    }
+
+    // Repairing the other member leaves the kept side running. That needs its quorum, so the alternative is a restore from its data.
+    private static Proposal Rejoin(ClusterFacts facts, EtcdMember[] others, IReadOnlyList<EtcdMember> kept)
+    {
+        Proposal repair = Proposals.DiscardingDataOf(facts.Commands.Repair(others[0]), others[0])
+            .When(others.Length == 1 && kept.Any(facts.IsHealthy));
+        return kept.Where(facts.CanChange).OrderByDescending(facts.LatestRevisionOn).Select(facts.Commands.RollBackTo)
+            .Aggregate(repair, (first, next) => first.OrElse(next));
+    }
+
+    private static bool IsRestored(ClusterFacts facts, IReadOnlyList<EtcdMember> side)
+    {
+        string[] earlierIds = [.. facts.OwnHosts.Select(host => host.ClusterId).Append(facts.ClusterId).OfType<string>()];
+        return side.Select(facts.HostOf).OfType<HostFacts>().Any(
+            host => host.Records.Any(record => record.ClusterId == host.ClusterId && earlierIds.Any(record.Timeline.IsRestoredSince)));
+    }
+
+    private static Side SideOf(ClusterFacts facts, IReadOnlyList<EtcdMember> members)
+    {
+        ServedData? served = members.Select(member => facts.Served.GetValueOrDefault(member.Name)).MaxBy(data => data?.Revision);
+        string stored = members.Max(facts.LatestRevisionOn) is { } revision ? $"revision {revision}" : "an unknown revision";
+        string origin = IsRestored(facts, members) ? ", created by a restore" : "";
+        return new(Proposals.Names(members), (served?.ToString() ?? stored) + origin, members);
+    }
+
+    private static Side SideOf(IGrouping<string, LostHost> hosts)
+    {
+        string data = hosts.Select(host => host.Data).MaxBy(served => served?.Revision)?.ToString() ?? "an unknown revision";
+        string names = string.Join(", ", hosts.Select(host => host.Address).Distinct());
+        return new(names, $"{data}, in the cluster that was declared lost", Members: []);
+    }
+
+    /// <param name="Members">Empty for hosts that were declared lost.</param>
+    private sealed record Side(string Names, string Data, IReadOnlyList<EtcdMember> Members)
+    {
+        public bool IsLost => Members.Count == 0;
     }
 }

@@ -1,16 +1,20 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
+using EtcdHa.Core.Documents.StaticPods;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>Whether a member may start. The kubelet starts etcd as soon as a cause is removed, so no command can refuse that.</summary>
 internal static class StartVerdict
 {
+    public const string RestoreIsUnfinished = "the unfinished restore must be resumed or abandoned first";
+
     /// <summary>Returns why the members must not start now, as a clause; null if they may.</summary>
     public static string? WhyUnsafe(ClusterFacts facts, IEnumerable<EtcdMember> members)
     {
         if (UnfinishedRule.IsRestoring(facts))
         {
-            return "the unfinished restore must be resumed or abandoned first";
+            return RestoreIsUnfinished;
         }
 
         if (members.FirstOrDefault(facts.HoldsLostData) is { } holder)
@@ -23,10 +27,25 @@ internal static class StartVerdict
             return $"that would start {empty} without usable data";
         }
 
-        return EmptyVoters(facts) is [_, ..] voters && !HasNeverServed(facts)
-            ? $"etcd must first be stopped on {Proposals.Names(voters.Select(host => host.Member))}, where it has no data"
-            : null;
+        return WhyNotYet(facts);
     }
+
+    /// <summary>Returns what must happen on other hosts before any member starts; null if nothing must.</summary>
+    public static string? WhyNotYet(ClusterFacts facts) => EmptyVoters(facts) is [_, ..] voters && !HasNeverServed(facts)
+        ? $"etcd must first be stopped on {Proposals.Names(voters.Select(host => host.Member))}, where it has no data"
+        : null;
+
+    /// <summary>Checks whether a member's etcd runs with the flags, the data and the version of a manifest.</summary>
+    public static bool RunsFrom(ClusterFacts facts, HostFacts host, string manifest)
+    {
+        Version? running = EtcdImage.VersionOf(facts.View.Find(host.Member)?.Health?.Version ?? "");
+        Version? next = EtcdImage.VersionIn(ManifestDifference.ImageOf(manifest) ?? "");
+        return host.Etcd.RunsFrom(manifest, facts.Topology) && (running is null || next is null || running == next);
+    }
+
+    /// <summary>Checks whether a member may run with the data that it has.</summary>
+    public static bool MayRun(ClusterFacts facts, EtcdMember member)
+        => !UnfinishedRule.IsRestoring(facts) && !facts.HoldsLostData(member) && HasUsableData(facts, member);
 
     /// <summary>Also true for a member that needs no data, because it has not joined yet.</summary>
     public static bool HasUsableData(ClusterFacts facts, EtcdMember member)

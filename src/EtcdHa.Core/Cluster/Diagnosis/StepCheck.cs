@@ -31,6 +31,12 @@ internal static class StepCheck
             return [step];
         }
 
+        if (request is RestoreRequest && RestorePrerequisite(facts) is { Helps: true } first)
+        {
+            string reason = first.Kind == EtcdActionKind.Refresh ? "the topology must be refreshed first" : "a restore needs the kubelet";
+            return [first.Preparing(step), step.Blocked(reason)];
+        }
+
         if (!ManagerRule.Allows(facts.Topology, request))
         {
             // kubeadm writes all manifests of a node that it joins or upgrades.
@@ -50,7 +56,12 @@ internal static class StepCheck
             return SafetyRules.OfOtherTool(facts, request) is { } danger ? Refused(facts, step, danger) : [step.ByHand(instructions)];
         }
 
-        if (OwnBlocker(facts, step) is { } blocker)
+        if (request.OwnRefusal(facts) is { } own)
+        {
+            return RefusedByOperation(facts, step, own);
+        }
+
+        if (!step.NeedsPreparation && request.WhyNotReady(facts) is { } blocker)
         {
             return [step.Blocked(blocker)];
         }
@@ -64,31 +75,19 @@ internal static class StepCheck
         return LacksCaKey(facts, request) ? WithCaKey(facts, step) : [step];
     }
 
-    /// <summary>Checks whether a step can run exactly as it is.</summary>
-    public static bool IsAllowed(this ClusterFacts facts, Proposal step)
-        => Of(facts, step) is [{ Blocker: null } only] && ReferenceEquals(only, step);
-
-    /// <summary>Checks whether the operator can take a step, by hand if necessary, or can run a command that unblocks it.</summary>
-    public static bool LeadsOn(this ClusterFacts facts, Proposal step) => Of(facts, step).Any(usable => usable.Blocker is null);
-
-    /// <summary>Chooses between ways to the same end. If none leads on, returns the first that would help, to show its blocker.</summary>
-    public static IEnumerable<Proposal> FirstAllowed(this ClusterFacts facts, params IReadOnlyList<Proposal> alternatives)
-        => alternatives.Where(facts.LeadsOn).Concat(alternatives.Where(step => step.Helps)).Take(1);
-
-    /// <summary>Returns what blocks a step apart from the rules that all operations share; null if nothing does.</summary>
-    public static string? OwnBlocker(ClusterFacts facts, Proposal step)
+    private static Proposal[] RefusedByOperation(ClusterFacts facts, Proposal step, EtcdHaException refusal)
     {
-        if (step.Request?.OwnRefusal(facts) is { } refusal)
+        if (refusal is { Id: EtcdError.NodeKubeletStopped, Subject: EtcdMember member } && step.Kind == EtcdActionKind.Repair)
         {
-            // The advice of the other refusals refers to the status, or names a switch that overrides them.
-            bool namesTask = refusal is EtcdHostException || step.Request is RestoreRequest;
-            return namesTask ? $"{refusal.Message} {refusal.Advice.WithoutCommands}" : refusal.Message;
+            return [Proposals.StartKubeletWithoutEtcd(member).Preparing(step), step.Blocked("the kubelet must run first")];
         }
 
-        return step.NeedsPreparation ? null : step.Request?.WhyNotReady(facts);
+        // The advice of the other refusals refers to the status, or names a switch that overrides them.
+        bool namesTask = refusal is EtcdHostException || step.Request is RestoreRequest;
+        return [step.Blocked(namesTask ? $"{refusal.Message} {refusal.Advice.WithoutCommands}" : refusal.Message)];
     }
 
-    public static Proposal? Prerequisite(ClusterFacts facts)
+    private static Proposal? RestorePrerequisite(ClusterFacts facts)
     {
         if (facts.Topology.ManagedBy == EtcdManager.Systemd)
         {
@@ -116,6 +115,12 @@ internal static class StepCheck
             return facts.Commands.Refresh();
         }
 
+        // An unfinished restore updates the topology itself.
+        if (facts.Hosts.Any(host => host.Restore is not null))
+        {
+            return null;
+        }
+
         // If a majority of the hosts have the newest data, with a different cluster ID than the topology, the cluster was restored from
         // another workstation.
         HostFacts[] majority = facts.NeedsRollback ? [] : RestoreRule.Recoverable(facts.Topology, RestoreRule.Intact(facts));
@@ -137,6 +142,12 @@ internal static class StepCheck
         if (refusal is { Id: EtcdError.MemberSettingsUnknown, Subject: EtcdMember member })
         {
             return [facts.Commands.SupplySettings(member).Preparing(step), step.Blocked(refusal.Message)];
+        }
+
+        // A refresh would take the identity of one side, or of the members that must be stopped.
+        if (facts.IsSplit || step.Kind == EtcdActionKind.Stop)
+        {
+            return [step.Blocked(refusal.Message)];
         }
 
         Proposal? refresh = refusal.Id switch

@@ -6,8 +6,9 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class StepText
 {
     /// <summary>Returns the words after "If"; null for a condition that its step implies.</summary>
-    public static string? Of(Condition condition)
-        => condition.Question.Wording is { } wording ? string.Format(CultureInfo.InvariantCulture, wording, [.. condition.Subjects]) : null;
+    public static string? Of(Condition condition) => condition.Question.Wording is { } wording
+        ? string.Format(CultureInfo.InvariantCulture, wording, [.. condition.Subjects])
+        : null;
 
     /// <summary>Returns an action with its conditions, its loss, and its command or blocker.</summary>
     public static Message Of(EtcdAction action)
@@ -17,34 +18,55 @@ internal static class StepText
             return action.Task + $" Not possible now: {action.Blocker}.";
         }
 
-        // The loss comes before any command.
-        Message text = action switch
+        Message text = action.Task;
+        if (action.DataLoss.Length > 0)
         {
-            { DataLoss: "" } => action.Instructions,
-            { Task.HasCommands: true } => $"You lose {action.DataLoss}. " + action.Instructions,
-            _ => action.Instructions + $" You lose {action.DataLoss}.",
-        };
+            text += $" You lose {action.DataLoss}.";
+        }
+
+        if (!action.Details.IsEmpty)
+        {
+            text += " " + action.Details;
+        }
+
         text += action.CommandLine ?? Message.Empty;
-        return action.Sequel.IsEmpty ? text : Message.Join(text, action.Sequel);
+        if (!action.Sequel.IsEmpty)
+        {
+            text = Message.Join(text, action.Sequel);
+        }
+
+        return Below(action.Clauses, text.Labeled("", action.Clauses.Count > 0 ? 2 : 0));
     }
 
-    /// <summary>Returns the actions in their order. Neighbors that share a condition stand below it, so that it is read once.</summary>
+    /// <summary>Returns the actions in their order. Neighbors that share conditions stand below them, so that they are read once.</summary>
     public static IEnumerable<Message> Tree(IReadOnlyList<EtcdAction> actions)
     {
         for (int start = 0; start < actions.Count;)
         {
             IEnumerable<EtcdAction> rest = actions.Skip(start);
-            string? clause = actions[start].Clauses.MaxBy(own => Sharing(rest, own).Count());
-            EtcdAction[] below =
-                [.. Sharing(rest, clause).Select(a => a with { Clauses = [.. a.Clauses.Where(other => other != clause)] })];
-            yield return below.Length < 2
-                ? Of(actions[start])
-                : Message.Join([$"If {clause}:", .. Tree(below).Select(step => step.Labeled("-", 2))]);
-            start += Math.Max(1, below.Length);
+            string? widest = actions[start].Clauses.MaxBy(clause => Sharing(rest, clause).Count());
+            EtcdAction[] group = [.. Sharing(rest, widest)];
+            if (group.Length < 2)
+            {
+                yield return Of(actions[start++]);
+                continue;
+            }
+
+            string[] shared = [.. group[0].Clauses.Where(clause => group.All(action => action.Clauses.Contains(clause)))];
+            EtcdAction[] below = [.. group.Select(action => action with { Clauses = [.. action.Clauses.Except(shared)] })];
+            yield return Below(shared, Message.Join(Tree(below).Select(step => step.Labeled("-", 2))));
+            start += group.Length;
         }
     }
 
     public static IEnumerable<Message> Items(IEnumerable<EtcdAction> actions) => Tree([.. actions]).Select(step => step.AsItem());
+
+    private static Message Below(IReadOnlyList<string> clauses, Message text)
+    {
+        IEnumerable<Message> conditions =
+            clauses.Select((clause, i) => (Message)$"{(i == 0 ? "If" : "and")} {clause}{(i == clauses.Count - 1 ? ':' : ',')}");
+        return Message.Join(conditions.Append(text));
+    }
 
     private static IEnumerable<EtcdAction> Sharing(IEnumerable<EtcdAction> actions, string? clause)
         => actions.TakeWhile(action => action.Clauses.Contains(clause));

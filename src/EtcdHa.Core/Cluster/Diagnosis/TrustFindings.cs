@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 /// <summary>Reports who else has access to etcd. These findings are notes, because the access may be intended.</summary>
 internal static class TrustFindings
 {
-    private static readonly Proposal Remove = Proposals.Manual("To remove a CA, see Get-Help about_EtcdHa_TrustedCas.");
+    private static readonly Proposal Remove = Proposals.Manual(Effect.Reads, "To remove a CA, see Get-Help about_EtcdHa_TrustedCas.");
 
     public static IEnumerable<Finding> Of(ClusterFacts facts)
     {
@@ -65,7 +65,7 @@ internal static class TrustFindings
                 KubernetesCaTrusted, Info, null,
                 $"etcd accepts certificates from Kubernetes' client CA {TrustedCas.Names(shared)}. "
                     + "Every kubelet, and every user with a client certificate, can bypass RBAC and has full access to etcd",
-                Proposals.Manual("To give etcd a CA of its own, see Get-Help about_EtcdHa_TrustedCas."));
+                Proposals.Manual(Effect.Reads, "To give etcd a CA of its own, see Get-Help about_EtcdHa_TrustedCas."));
         }
     }
 

@@ -18,12 +18,13 @@ internal static class UnfinishedFindings
         return from recorded in facts.Members.SelectMany(h => h.Operations).OfType<MemberChangeRecord>().Distinct()
                where isChanging
                let finish = FinishMemberChange(facts, recorded)
-               where finish is not null && facts.IsAllowed(finish)
+               where finish is not null
                select new Finding(
                    MemberChangeUnfinished, Warning, null, $"a membership change is unfinished: {recorded}",
                    IfStarted(facts, finish with { Description = "Finish the membership change." }, NewNames(recorded)))
                {
                    Hold = new("finishing the membership change updates the topology", EtcdActionKind.Refresh),
+                   IsCause = true,
                    Stops = finish.Kind == EtcdActionKind.Repair && NewNames(recorded) is null ? [recorded.Member] : [],
                };
 
@@ -123,6 +124,7 @@ internal static class UnfinishedFindings
         else if (UnfinishedRule.RecordedRotation(facts) is { } recorded)
         {
             Proposal resume = Proposals.Manual(
+                Effect.Reads,
                 "Run Get-EtcdCluster with the staging folder in which the CA rotation was started. If that folder is lost, run "
                 + "Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder.");
             RotationRecord? record = facts.MostRecorded<RotationRecord>(facts.Members);

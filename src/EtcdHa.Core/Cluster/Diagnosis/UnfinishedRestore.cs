@@ -63,13 +63,11 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         else if (stopped.Length > 0)
         {
             EtcdMember[] ready = [.. stopped.Where(host => facts.RoleOf(host) == HostRole.Member).Select(host => host.Member)];
-            Proposal start = Proposals.Manual(
-                ShellSteps.Step($"On {Proposals.Names(ready)}, start the control plane:", StartControlPlane), ready);
+            Proposal start = Proposals.Shell(Effect.StartsControlPlane, "Start the control plane.", ready, StartControlPlane);
             yield return new Finding(
                 EtcdFindingId.RestoreUnfinished, Critical, null,
                 $"an interrupted restore has left the API server stopped on {Names(stopped)}",
-                ready.Length > 0 && facts.HasQuorum && !facts.NeedsRollback ? start
-                    : Proposals.Manual("Start the control plane.").Blocked("etcd on those nodes must have the cluster's data first"));
+                ready.Length > 0 && facts.HasQuorum ? start : start.Blocked("etcd on those nodes must have the cluster's data first"));
         }
     }
 
@@ -88,35 +86,36 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         string evidence = $"a restore is unfinished on {Names(marked)}"
             + (stopped.Length > 0 ? $", and has stopped the API server on {Names(stopped)}" : "");
         EtcdFindingSeverity severity = facts.HasQuorum && stopped.Length == 0 ? Warning : Critical;
-        return new Finding(EtcdFindingId.RestoreUnfinished, severity, null, evidence, Steps());
+        return new Finding(EtcdFindingId.RestoreUnfinished, severity, null, evidence, Steps()) { IsCause = HoldsCluster };
     }
 
     private List<Proposal> Steps()
     {
         EtcdMember[] unreachable = [.. facts.Unreachable];
         Proposal[] resume = [.. Resume()];
-        bool canResume = resume.Any(facts.LeadsOn);
         List<Proposal> steps = unreachable.Length > 0 ? [Proposals.Reconnect(unreachable)] : [];
         if (IsRestoredServing)
         {
-            IEnumerable<Proposal> finish = End("Finish the restore by hand, and then restart the Kubernetes components.", []);
-            steps.AddRange([.. resume, .. finish.Select(p => canResume ? p.If(Questions.CannotResume) : p)]);
-            return steps;
+            Proposal finish = End("Finish the restore by hand, and then restart the Kubernetes components.", []);
+            return [.. steps, .. resume, BehindResume(finish)];
         }
 
-        Proposal[] others = [];
-        if (canResume ? UnfinishedRule.IsRestoring(facts) : HoldsCluster)
+        // The restore's snapshot may be lost, or another source may have newer data.
+        Proposal[] others = HoldsCluster ? [.. RestoreAdvice.Of(facts)] : [];
+        if (!UnfinishedRule.IsRestoring(facts) && resume is [var sufficient])
         {
-            // The restore's snapshot may be lost, or another source may have newer data.
-            others = [.. RestoreAdvice.Of(facts).Where(p => !canResume || p.DataLoss.Length > 0)];
+            others = [.. others.Select(step => step.Behind(sufficient, hasFailed: null))];
         }
 
         // A restore that has changed nothing may have been given up long ago, so the source that loses the least comes before it.
         bool hasChangedCluster = HasStoppedCluster() || !CanAbandon;
-        steps.AddRange(hasChangedCluster && canResume
-            ? [.. resume, .. Abandon(), .. Undo(), .. others.Select(p => p.If(Questions.CannotResume))]
-            : [.. Abandon(), .. Undo(), .. others, .. resume]);
+        steps.AddRange(hasChangedCluster
+            ? [.. resume, Abandon(), .. Undo(), .. others.Select(BehindResume)]
+            : [Abandon(), .. Undo(), .. others, .. resume]);
         return steps;
+
+        Proposal BehindResume(Proposal step) =>
+            resume is [var preferred] && step.Preferred is null ? step.Behind(preferred, Questions.CannotResume) : step;
     }
 
     // Checks that the restore has stopped enough members to end the quorum, and that none of them has run since.
@@ -145,7 +144,8 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         string loss = survivor is null ? "writes made since the snapshot" : RestoreAdvice.LossOf(facts.HostOf(survivor)!);
         if (OnlyMember is null && !Creates(Topology.Members))
         {
-            Proposal again = Proposals.Manual($"Resume the restore from {source}: run the same command again, with the same -Address.");
+            Proposal again =
+                Proposals.Manual(Effect.Reads, $"Resume the restore from {source}: run the same command again, with the same -Address.");
             return IsRestoredServing ? [] : [again.Discarding(loss, Questions.RestoreIsWanted)];
         }
 
@@ -181,7 +181,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         return facts.Commands.Restore(description, source, rollsBack);
     }
 
-    private IEnumerable<Proposal> Abandon()
+    private Proposal Abandon()
     {
         // A member without a write-ahead log stays disabled, because it could start an empty cluster.
         IEnumerable<string> logs = Topology.Members.Select(m => PosixShell.Word(MemberSteps.WalDirectory(Topology, m))).Distinct();
@@ -189,11 +189,11 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
             $"for last in {MemberSteps.MovedManifests}; do :; done; [ -e {MemberSteps.ManifestPath} ] "
                 + $"|| [ -e {MemberSteps.StoppedManifestPath} ] || [ ! -e $last ] "
                 + $"|| [ -z \"$(find {string.Join(' ', logs)} -name \"*.wal\" 2>/dev/null)\" ] || mv $last {MemberSteps.ManifestPath}");
-        return End("Abandon the restore, and keep the data from before it.", marked.Any(LacksManifest) ? [putBack] : [])
-            .Select(p => (CanAbandon ? p : p.Blocked("most members already have the restored data")).If(Questions.RestoreIsUnwanted));
+        Proposal abandon = End("Abandon the restore, and keep the data from before it.", marked.Any(LacksManifest) ? [putBack] : []);
+        return (CanAbandon ? abandon : abandon.Blocked("most members already have the restored data")).If(Questions.RestoreIsUnwanted);
     }
 
-    // Once most members have the restored data, only the snapshot that a rollback has saved brings back the earlier data.
+    // Once most members have the restored data, only a restore brings back the earlier data.
     private IEnumerable<Proposal> Undo()
     {
         if (CanAbandon || marked.Select(host => host.Restore!.UndoSnapshot).FirstOrDefault(file => file is not null) is not { } name)
@@ -201,16 +201,39 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
             return [];
         }
 
-        string description = $"Restore the snapshot {name}, which has the data from before the rollback.";
-        Proposal undo = facts.Snapshots.FirstOrDefault(saved => Path.GetFileName(saved.Content.Path) == name) is { } found
-            ? facts.Commands.Restore(description, facts.Commands.SourceOf(found), replacesRunning: true)
-            : Proposals.Manual($"{description} The file is in the staging folder from which the rollback was started. "
-                + "To get the command, run Get-EtcdCluster with that staging folder.");
-        return [undo.As(EtcdActionKind.Restore).Discarding("the restored data", Questions.RestoreIsUnwanted)];
+        // The cluster went on accepting writes between the snapshot and its stop.
+        DataCopy? saved = facts.Copies.FirstOrDefault(copy => copy is { Host: null, Snapshot: not null } && Path.GetFileName(copy.Path) == name);
+        DataCopy? newer = facts.Copies.Where(copy => IsFromBeforeRestore(copy) && !(copy.Revision <= saved?.Revision))
+            .MaxBy(copy => (copy.Revision, copy.Host is null));
+        string content = saved is null ? "" : $" ({saved.Content})";
+        string description = $"Restore the snapshot {name}{content}, which was taken before the rollback.";
+        Proposal undo = saved is null
+            ? Proposals.Manual(
+                Effect.Reads,
+                $"{description} To get the command, run Get-EtcdCluster with the staging folder from which the rollback was started.")
+            : facts.Commands.Restore(description, facts.Commands.SourceOf(saved.Snapshot!), replacesRunning: true);
+        string upTo = newer is null ? "" : $", up to revision {newer.Revision}";
+        undo = undo.As(EtcdActionKind.Restore)
+            .Discarding($"the restored data, and the writes between that snapshot and the stop{upTo}", Questions.RestoreIsUnwanted);
+        if (newer is null)
+        {
+            return [undo];
+        }
+
+        Proposal use = RestoreAdvice.FetchOrRestore(facts, newer, replacesRunning: true);
+        use = use.Kind == EtcdActionKind.Restore
+            ? use.Discarding("the restored data", Questions.RestoreIsUnwanted)
+            : use.If(Questions.RestoreIsUnwanted);
+        return [use, undo.Behind(use, Questions.NewerCopyIsUnusable)];
     }
 
+    // A restore starts its data above every revision that it has seen.
+    private bool IsFromBeforeRestore(DataCopy copy)
+        => copy is { IsReadable: true, Problem: null, Damaged: null, Relation: Relation.History or Relation.RolledBack }
+            && copy.Revision < _record.Revisions.First;
+
     // Returns the step that starts the API servers and deletes the working files. Each command is safe on each of the step's hosts.
-    private IEnumerable<Proposal> End(string sentence, string[] first)
+    private Proposal End(string sentence, string[] first)
     {
         string folder = PosixShell.Word(RestoreRecord.Folder(Topology));
         string delete = ShellSteps.Shell($"[ ! -f {folder}/mark ] || rm -r {folder}");
@@ -219,14 +242,14 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         if (hosts.Any(host => host.Restore is not null))
         {
             string[] start = hosts.Any(host => host.IsControlPlaneStopped) ? [StartControlPlane] : [];
-            return [Step(hosts, [.. first, .. start, delete])];
+            return Step(hosts, [.. first, .. start, delete]);
         }
 
         // A host with other data than the cluster's needs a repair. Neither its etcd nor its API server may start before that.
         Proposal cleanUp = Step(marked, [delete]);
-        return [facts.HasQuorum ? cleanUp : cleanUp.Blocked("the cluster must have a quorum first")];
+        return facts.HasQuorum ? cleanUp : cleanUp.Blocked("the cluster must have a quorum first");
 
         Proposal Step(HostFacts[] targets, string[] commands)
-            => Proposals.Manual(ShellSteps.Step($"{sentence} On {Names(targets)}, run:", commands), [.. targets.Select(h => h.Member)]);
+            => Proposals.Shell(Effect.EndsRestore, sentence, [.. targets.Select(h => h.Member)], commands);
     }
 }

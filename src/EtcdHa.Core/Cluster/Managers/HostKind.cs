@@ -40,6 +40,7 @@ internal sealed class HostKind
 
     /// <summary>Returns the command that starts etcd without the delay that follows its failures. A running pod is not stopped.</summary>
     /// <param name="unit">The service of a systemd member; null if it is unknown.</param>
-    public string StartCommand(string? unit)
-        => HasStaticPod ? "systemctl restart kubelet" : $"systemctl restart --no-block {PosixShell.Word(unit ?? "etcd")}";
+    public CommandLine StartCommand(string? unit) => HasStaticPod
+        ? ShellSteps.RestartKubelet
+        : new($"sudo systemctl restart --no-block {PosixShell.Word(unit ?? "etcd")}", Effect.RestartsEtcd);
 }

@@ -15,37 +15,46 @@ namespace EtcdHa.Core.Cluster.Managers;
 internal sealed class KubeadmInstructions(ClusterFacts facts)
 {
     private const string CertificateConfig = KubeadmNode.Folder + "/kubeadm-certificates.yaml";
+    private const string NewFiles = KubeadmNode.Folder + "/renewal";
 
     /// <summary>
     /// The components keep no state, and the kubelet starts them again. The kernel shortens process names. Processes outside the host's
     /// network belong to ordinary Pods.
     /// </summary>
-    public static string[] RestartControlPlane { get; } =
-        [Shell("pkill -KILL --ns 1 --nslist net -x \"kube-(apiserver|controller|scheduler)\" || :"), "systemctl restart kubelet"];
+    public static CommandLine[] RestartControlPlane { get; } =
+    [
+        .. Sudo(Effect.StartsControlPlane, Shell("pkill -KILL --ns 1 --nslist net -x \"kube-(apiserver|controller|scheduler)\" || :")),
+        RestartKubelet,
+    ];
+
+    public static CommandLine[] RenewAll { get; } = [.. Sudo(Effect.ReplacesKeys, "kubeadm certs renew all"), .. RestartControlPlane];
 
     private static string AwaitApiServer => $"timeout 300 {Shell($"until {Kubectl} get --raw /readyz; do sleep 2; done")}";
 
     /// <summary>How to add a control plane node, and with it a member.</summary>
     public static Message Join { get; } = Step(
-        "On a healthy control plane node, print the join command, and then run it on the new node:",
+        Effect.ChangesObjects, "On a healthy control plane node, print the join command, and then run it on the new node:",
         "sh -c 'kubeadm token create --print-join-command "
             + "--certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)'");
 
     /// <summary>What remains to do in Kubernetes for nodes whose members have been removed.</summary>
     public static Message ForgetNodes(IReadOnlyList<EtcdMember> members) => Message.Join(
-        Step("On a healthy control plane node, delete the old node from Kubernetes:", $"{Kubectl} delete node {Words(members)}"),
-        "An old node that still exists needs 'kubeadm reset' before it joins again. That deletes its data, so run it only on "
-            + $"{Names(members)}.",
+        Step(
+            Effect.ChangesObjects, "On a healthy control plane node, delete the old node from Kubernetes:",
+            $"{Kubectl} delete node {Words(members)}"),
+        "An old node that still exists needs 'kubeadm reset' before it joins again. That deletes its data, so first copy its data "
+            + $"directory, and run it only on {Names(members)}.",
         Join);
 
     public Message For(ChangeRequest request) => request switch
     {
         UninstallRequest => Message.Join(
             Step(
+                Effect.DeletesData,
                 "This deletes the member's data and the node's certificates, including its copy of the CA. Take a backup, and check with "
                     + $"Test-EtcdQuorum that the other members keep the quorum. Then, only on {Names(request.Targets)}:",
                 "kubeadm reset"),
-            Step("Then, on a remaining control plane node:", $"{Kubectl} delete node {Words(request.Targets)}")),
+            Step(Effect.ChangesObjects, "Then, on a remaining control plane node:", $"{Kubectl} delete node {Words(request.Targets)}")),
         AddMemberRequest => Join,
         ChangeMemberRequest change when facts.Topology.Members.Count == 1 => ChangeOnlyAddress(change.Member, change.Changed.Address),
         RepairMemberRequest repair when facts.Topology.Members.Count == 1 => ChangeOnlyAddress(repair.Member, repair.Repaired.Address),
@@ -60,18 +69,22 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             + "Kubernetes documentation, or migrate the cluster to hosts that EtcdHa manages.",
         { Operation: ClusterOperation.Upgrade } => Message.Join(
             "kubeadm upgrades etcd together with Kubernetes. To choose the version, set etcd.local.imageTag in its ClusterConfiguration.",
-            Step("On a control plane node, list the upgrades and their commands:", "kubeadm upgrade plan")),
+            Step(Effect.Reads, "On a control plane node, list the upgrades and their commands:", "kubeadm upgrade plan")),
         { Operation: ClusterOperation.ConfigureKubelet }
-            => Step($"kubeadm configures the kubelet. To start it, run on {Names(request.Targets)}:", "systemctl enable --now kubelet"),
+            => Step(Effect.MayStartPod, $"On {Names(request.Targets)}, run:", "systemctl enable --now kubelet"),
         { Operation: ClusterOperation.ConfigureClients }
             => "Each API server uses the member on its own node, so there are no endpoints to update.",
         _ when request.Targets.All(member => facts.HostOf(member) is { IsInstalled: false, ClusterId: not null })
             => CreateManifest(request.Targets),
         _ => Message.Join(
             Step(
-                "kubeadm generates the manifests. Set etcd's flags in etcd.local.extraArgs of its ClusterConfiguration:",
+                Effect.ChangesObjects,
+                "kubeadm generates the manifests. Set etcd's flags in etcd.local.extraArgs of its ClusterConfiguration. All nodes share "
+                    + "it, so it must have no node's own address:",
                 $"{Kubectl} -n kube-system edit configmap kubeadm-config"),
-            Step($"Then, on {Names(facts.Topology.Members)}, one node at a time:", "kubeadm upgrade node phase control-plane"),
+            Step(
+                Effect.CorrectsSettings, $"Then, on {Names(facts.Topology.Members)}, one node at a time:",
+                "kubeadm upgrade node phase control-plane"),
             $"If etcd is down or rejects writes, first make the same change in {MemberSteps.ManifestPath}, one node at a time."),
     };
 
@@ -85,13 +98,14 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         if (members.All(member => facts.HostOf(member)!.Restore is not null))
         {
             return Step(
-                $"On {Names(members)}, put back the manifest that the interrupted restore has moved away:",
+                Effect.CorrectsSettings, $"On {Names(members)}, put back the manifest that the interrupted restore has moved away:",
                 $"sh -c 'for last in {MemberSteps.MovedManifests}; do :; done; mv $last {MemberSteps.ManifestPath}'");
         }
 
         string directory = facts.Topology.DataDirectory;
         string config = directory == EtcdTopology.DefaultDataDirectory ? "" : $" --config <file with etcd.local.dataDir {Word(directory)}>";
         return Step(
+            Effect.CorrectsSettings,
             $"On {Names(members)}, create the manifest again. If the node was set up with a kubeadm configuration file, pass that file "
                 + "with --config. The member keeps its data:",
             $"kubeadm init phase etcd local{config}");
@@ -99,32 +113,44 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
 
     /// <summary>Returns how to replace certificates with new keys. A renewal needs the old files, and keeps their SANs.</summary>
     public Message Reissue(EtcdMember member, IReadOnlyList<string> names) => Step(
-        $"On {member}, issue {string.Join(" and ", names)} again. etcd/ca.crt and etcd/ca.key must be the cluster's:",
+        $"On {member}, run:", [.. Sudo(Effect.ReplacesKeys, [.. Issue(member, member.Address, names), Shell(Replace(names))]), RestartKubelet]);
+
+    // kubeadm issues only missing files, so it gets a folder that has only the CAs.
+    private string[] Issue(EtcdMember member, string address, IReadOnlyList<string> names)
+    {
+        string pki = Word(facts.Topology.CertificatesDirectory);
+        return
         [
-            WriteConfig(member, member.Address),
-            Shell($"cd {Word(facts.Topology.CertificatesDirectory)} && "
-                + $"for file in {string.Join(' ', names.Select(name => $"{name}.crt {name}.key"))}; "
-                + "do [ ! -e $file ] || mv $file $file.old; done"),
+            WriteConfig(member, address),
+            Shell($"rm -rf {NewFiles} && mkdir -p {NewFiles}/etcd && ln -s {pki}/ca.* {NewFiles} && ln -s {pki}/etcd/ca.* {NewFiles}/etcd"),
             .. names.Select(name => $"kubeadm init phase certs {name.Replace('/', '-')} --config {CertificateConfig}"),
-            "systemctl restart kubelet",
-        ]);
+        ];
+    }
+
+    private string Replace(IReadOnlyList<string> names)
+    {
+        string files = string.Join(' ', names.Select(name => $"{name}.crt {name}.key"));
+        return $"cd {NewFiles} && ls {files} && for file in {files}; "
+            + $"do mv -b -S .old $file {Word(facts.Topology.CertificatesDirectory)}/$file; done && rm -r {NewFiles}";
+    }
 
     private Message Renew(IReadOnlyList<EtcdMember> members) => Message.Join(
     [
         Step(
             $"On {Names(members)}, {(members.Count > 1 ? "one node at a time, " : "")}renew all of kubeadm's certificates, "
                 + "and restart the control plane:",
-            ["kubeadm certs renew all", .. RestartControlPlane]),
+            RenewAll),
         .. from member in members
            let node = facts.HostOf(member)?.Node
            where node?.HasExpired(KubeadmNode.KubeletName, facts.Now) == true
            let endpoint = Uri.TryCreate(node!.KubeletServer, UriKind.Absolute, out Uri? url) ? Word(url.Authority) : "<API server>"
            select Step(
+               Effect.ReplacesKeys | Effect.MayStartPod,
                $"On {member}, the kubelet's own certificate has expired too, and kubeadm does not renew it:",
-               Shell($"mv {KubeadmNode.Folder}/kubelet.conf {KubeadmNode.Folder}/kubelet.conf.expired; "
-                   + $"rm -f {KubeadmNode.KubeletPki}/kubelet-client-current.pem"),
                $"kubeadm init phase kubeconfig kubelet --node-name {Word(member.Name)} --control-plane-endpoint {endpoint} "
-                   + $"--kubernetes-version {Word(facts.Topology.KubernetesVersion)}",
+                   + $"--kubernetes-version {Word(facts.Topology.KubernetesVersion)} --kubeconfig-dir {NewFiles}",
+               Shell($"mv -b -S .expired {NewFiles}/kubelet.conf {KubeadmNode.Folder}/ "
+                   + $"&& rm -f {KubeadmNode.KubeletPki}/kubelet-client-current.pem"),
                "systemctl restart kubelet",
                $"timeout 300 {Shell($"until [ -e {KubeadmNode.KubeletPki}/kubelet-client-current.pem ]; do sleep 2; done")}",
                "kubeadm init phase kubelet-finalize all"),
@@ -152,16 +178,18 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             Step(
                 $"On {member}, save a copy of the configuration, and put the new address in the certificates and all other files:",
                 [
-                    "systemctl stop kubelet",
-                    Shell($"cp -a {KubeadmNode.Folder} {KubeadmNode.Folder}.$(date +%s)"),
-                    WriteConfig(member, target),
-                    Shell($"cd {Word(topology.CertificatesDirectory)} && rm -f "
-                        + string.Join(' ', certificates.Select(name => $"{name}.crt {name}.key"))),
-                    .. certificates.Select(name => $"kubeadm init phase certs {name.Replace('/', '-')} --config {CertificateConfig}"),
-                    Shell($"for file in {files}; do [ ! -f $file ] || sed -i {replace} $file; done"),
+                    .. Sudo(
+                        Effect.ReplacesKeys | Effect.CorrectsSettings,
+                        [
+                            "systemctl stop kubelet",
+                            Shell($"cp -a {KubeadmNode.Folder} {KubeadmNode.Folder}.$(date +%s)"),
+                            .. Issue(member, target, certificates),
+                            Shell($"{Replace(certificates)} && for file in {files}; do [ ! -f $file ] || sed -i {replace} $file; done"),
+                        ]),
                     .. RestartControlPlane,
                 ]),
             Step(
+                Effect.ChangesCluster | Effect.ChangesObjects,
                 $"Then, on {member}, update etcd's member list and the ConfigMaps. These commands wait for etcd and the API server:",
                 $"{curl} -d {Word(update)} {Word(url)}",
                 AwaitApiServer,
@@ -189,7 +217,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             $"apiVersion: {api}", "kind: InitConfiguration", $"localAPIEndpoint: {{advertiseAddress: \"{address}\"}}",
             $"nodeRegistration: {{name: \"{member.Name}\", criSocket: \"unix:///unused\"}}", "---",
             $"apiVersion: {api}", "kind: ClusterConfiguration", $"kubernetesVersion: {topology.KubernetesVersion}",
-            $"certificatesDir: {JsonSerializer.Serialize(topology.CertificatesDirectory)}", $"apiServer: {{certSANs: {Sans(apiServer)}}}",
+            $"certificatesDir: {NewFiles}", $"apiServer: {{certSANs: {Sans(apiServer)}}}",
             $"etcd: {{local: {{serverCertSANs: {Sans(member.ServerCertSans.Union(topology.ServerCertSans))}, "
                 + $"peerCertSANs: {Sans(member.PeerCertSans.Union(topology.PeerCertSans))}}}}}",
         ];

@@ -56,6 +56,10 @@ internal static class ManagerRule
         ? new KubeadmInstructions(facts).For(request)
         : new SystemdInstructions(facts).For(request);
 
+    // No planner sees these commands, so they always keep a copy.
     private static EtcdClusterException Error(EtcdTopology topology, Message instructions)
-        => new(EtcdError.ManagedByOtherTool, topology, ManagerOf(topology), instructions) { Subject = topology };
+        => new(EtcdError.ManagedByOtherTool, topology, ManagerOf(topology), ShellSteps.WithCopy(instructions, topology))
+        {
+            Subject = topology,
+        };
 }

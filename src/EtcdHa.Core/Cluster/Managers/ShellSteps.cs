@@ -1,6 +1,7 @@
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Managers;
@@ -10,14 +11,49 @@ internal static class ShellSteps
 {
     public const string Kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 
+    /// <summary>Stands for the members of a step. The planner can then merge equal steps, and names the members last.</summary>
+    public const string Hosts = "{hosts}";
+
+    public const string OnHosts = $"On {Hosts}, run:";
+
+    public static CommandLine RestartKubelet { get; } = new("sudo systemctl restart kubelet", Effect.MayStartPod);
+
     /// <summary>Returns the options that send kubectl to one API server. For null, kubectl uses the server in admin.conf.</summary>
     public static string[] KubectlServer(Uri? url) => url is null ? [] : [$"--server={url}", "--tls-server-name=kubernetes"];
 
     /// <summary>Returns a sentence, followed by commands that run as root.</summary>
-    public static Message Step(Message sentence, params IEnumerable<string> commands)
-        => commands.Aggregate(sentence, (before, command) => before + Command($"sudo {command}"));
+    public static Message Step(Effect effects, Message sentence, params IEnumerable<string> commands)
+        => Step(sentence, Sudo(effects, commands));
 
-    public static CommandLine Command(string text) => new(text, CommandShell.Posix);
+    public static Message Step(Message sentence, params IEnumerable<CommandLine> commands)
+        => commands.Aggregate(sentence, (before, command) => before + command);
+
+    public static CommandLine[] Sudo(Effect effects, params IEnumerable<string> commands)
+        => [.. commands.Select(command => new CommandLine($"sudo {command}", effects))];
+
+    /// <summary>Returns the commands with the sentence that names their hosts; empty without commands.</summary>
+    public static Message Run(IReadOnlyList<CommandLine> commands) => commands.Count == 0 ? Message.Empty : Step(OnHosts, commands);
+
+    /// <summary>Returns a remedy and its commands for one member.</summary>
+    public static Message For(EtcdMember member, Message remedy, IReadOnlyList<CommandLine> commands)
+        => Naming(commands.Count == 0 ? remedy : remedy + " " + Run(commands), [member]);
+
+    /// <summary>Replaces <see cref="Hosts"/> with the members' names.</summary>
+    public static Message Naming(Message text, IReadOnlyList<EtcdMember> members)
+        => text.WithProse((line, _) => line.Replace(Hosts, string.Join(", ", members), StringComparison.Ordinal));
+
+    /// <summary>Returns the command that copies the data directory to a place where the status finds it.</summary>
+    public static CommandLine CopyData(EtcdTopology topology)
+        => new($"sudo cp -a {PosixShell.Word(topology.DataDirectory)}/. {OtherDatabase.CopyPrefix}$(date +%s)", Effect.ChangesHost);
+
+    /// <summary>Makes each command that hides or deletes the data directory copy it first, and stop if that fails.</summary>
+    public static Message WithCopy(Message text, EtcdTopology topology)
+    {
+        string copy = $"sudo mkdir -p {PosixShell.Word(topology.DataDirectory)} && {CopyData(topology)}";
+        return new([.. text.Lines.Select(line => line.Command is { Effects: Effect.HidesData or Effect.DeletesData } command
+            ? line with { Command = command with { Text = $"{copy} && {command.Text}" } }
+            : line)]);
+    }
 
     /// <summary>Returns a command that runs a script, so that sudo applies to all of it.</summary>
     public static string Shell(string script) => $"sh -c {PosixShell.Quote(script)}";
@@ -30,7 +66,7 @@ internal static class ShellSteps
         => $"{Etcdctl(topology)} --endpoints {PosixShell.Word(member.ListenClientUrl(topology))} {TlsOptions(topology, member)}";
 
     public static Message RemoveMember(EtcdTopology topology, EtcdMember healthy, string id)
-        => Step($"On {healthy}, run:", $"{Etcdctl(topology, healthy)} member remove {id}");
+        => Step(Effect.ChangesCluster, $"On {healthy}, run:", $"{Etcdctl(topology, healthy)} member remove {id}");
 
     /// <summary>False if the topology's etcd version is unknown.</summary>
     public static bool IsEtcdBefore(EtcdTopology topology, Version version)

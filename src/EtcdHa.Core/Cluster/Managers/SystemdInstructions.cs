@@ -17,7 +17,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     /// <summary>Returns the command that keeps a removed member from starting again.</summary>
     public Message Disable(EtcdMember member)
-        => Step($"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
+        => Step(Effect.StopsEtcd, $"If the host of {member} still exists, run there:", Systemctl("disable --now", member));
 
     // A unit with Type=notify finishes its start only with a quorum.
     public string Systemctl(string verb, EtcdMember member)
@@ -39,7 +39,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         RepairMemberRequest repair => Join(repair.Repaired, repair.Targets),
         ChangeMemberRequest change => Message.Join(
             Step(
-                $"On {change.Member}, update the member list:",
+                Effect.ChangesCluster, $"On {change.Member}, update the member list:",
                 $"{Etcdctl(change.Member)} member update {IdOf(change.Member)} --peer-urls {Word(change.Changed.PeerUrl(Topology))}"),
             ChangeSettings([change.Member], "Then change the name or the URLs, and issue certificates for a new address.")),
         { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles }
@@ -52,7 +52,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         { Operation: ClusterOperation.ConfigureClients }
             => $"Set --etcd-servers={string.Join(',', Topology.ClientUrls())} on each API server, with the tool that installed it.",
         { Operation: ClusterOperation.Operate } => Message.Join(request.Targets.Select(member => Step(
-            $"On {member}, when the other members are healthy:", Systemctl("stop", member),
+            Effect.RestartsEtcd, $"On {member}, when the other members are healthy:", Systemctl("stop", member),
             $"etcdutl defrag --data-dir {DirectoryOf(member)}", ChangeOwner(member), Systemctl("start", member)))),
         _ when request.Targets.All(member => facts.HostOf(member)?.Etcd.IsRunning == false) => OnEach(request.Targets, "start"),
         _ => ChangeSettings(
@@ -76,12 +76,13 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     private string ChangeOwner(EtcdMember member) => $"chown -R --reference={DirectoryOf(member)} {DataOf(member)}";
 
-    // A unit on another host is a guess, and one host must not choose what the operator starts or stops there.
-    private string UnitOf(EtcdMember member)
+    /// <summary>A unit on another host is a guess, and one host must not choose what the operator starts or stops there.</summary>
+    /// <param name="member">Null for a host that the topology lacks.</param>
+    public string UnitOf(EtcdMember? member)
     {
         IEnumerable<HostFacts> known = facts.Hosts.Where(host => host.Unit is not null);
         var usual = MostHosts.Say(known, host => host.Unit!.Name, Topology.Members.Count);
-        string? name = facts.HostOf(member)?.Unit?.Name ?? (usual is { IsUndisputed: true } ? usual.Value : null);
+        string? name = (member is null ? null : facts.HostOf(member)?.Unit?.Name) ?? (usual is { IsUndisputed: true } ? usual.Value : null);
         return name is null or ['-', ..] ? "etcd" : name;
     }
 
@@ -93,20 +94,29 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
 
     private string RenameData(EtcdMember member) => $"[ ! -e {DataOf(member)} ] || mv -T {DataOf(member)} {DataOf(member)}.$(date +%s)";
 
-    private Message OnEach(IEnumerable<EtcdMember> members, string verb) => Message.Join(members.GroupBy(member => Systemctl(verb, member))
-        .Select(same => Step($"On {string.Join(", ", same)}{(same.Count() > 1 ? ", one host at a time" : "")}:", same.Key)));
+    private Message OnEach(IEnumerable<EtcdMember> members, string verb) => Message.Join(
+        from member in members
+        group member by Systemctl(verb, member) into same
+        let effect = verb is "start" or "restart" ? Effect.RestartsEtcd : Effect.StopsEtcd
+        select Step(effect, $"On {string.Join(", ", same)}{(same.Count() > 1 ? ", one host at a time" : "")}:", same.Key));
+
+    // Each host gets the name of its own unit.
+    private Message OnAll(Effect effect, string sentence, IEnumerable<EtcdMember> members, string verb, params string[] before)
+        => Message.Join(
+            from member in members
+            group member by Systemctl(verb, member) into same
+            select Step(effect, $"{sentence} on {string.Join(", ", same)}:", [.. before, same.Key]));
 
     private Message ChangeSettings(IReadOnlyList<EtcdMember> members, string sentence) => Message.Join(
-        Step($"{sentence} To find the file:", Systemctl("cat", members[0])),
-        Step(
-            $"After the edit, on {string.Join(", ", members)}, one host at a time:",
-            "systemctl daemon-reload", Systemctl("restart", members[0])));
+        Step(Effect.Reads, $"{sentence} To find the file on {members[0]}:", Systemctl("cat", members[0])),
+        OnAll(Effect.CorrectsSettings, "After the edit, one host at a time, run", members, "restart", "systemctl daemon-reload"));
 
     private Message Renew(EtcdMember member)
     {
         string[] names = [KubeadmCertificates.ServerName, KubeadmCertificates.PeerName];
         IEnumerable<string> files = names.Select(name => member.PathOf(Topology, name + ".crt")).Distinct();
         return Step(
+            Effect.ReplacesKeys | Effect.RestartsEtcd,
             $"On {member}, replace {string.Join(" and ", files)} with the tool that issued them. Keep the SANs, and sign with the CA "
                 + $"{member.PathOf(Topology, KubeadmCertificates.CaCertificateFile)}. Then:",
             Systemctl("restart", member));
@@ -123,14 +133,15 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         string etcdctl = Etcdctl(others[0]);
         return Message.Join(
         [
-            .. replaced.Select(member => Step($"On {member}, if its host still exists:", MoveDataAside(member))),
+            .. replaced.Select(member => Step(Effect.RenamesData, $"On {member}, if its host still exists:", MoveDataAside(member))),
             Step(
-                $"On {others[0]}:",
+                Effect.ChangesCluster, $"On {others[0]}:",
                 [
                     .. replaced.Select(member => $"{etcdctl} member remove {IdOf(member)}"),
                     $"{etcdctl} member add {Word(joining.Name)} --peer-urls {Word(joining.PeerUrl(Topology))}",
                 ]),
             Step(
+                Effect.RestartsEtcd,
                 $"On {joining}, put the printed initial cluster and the state \"existing\" in etcd's settings, and then run:",
                 "systemctl daemon-reload", Systemctl("start", joining)),
         ]);
@@ -151,10 +162,11 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             + (canBump ? $" --bump-revision {bump} --mark-compacted" : "") + (request.Survivor is null ? "" : " --skip-hash-check");
         return Message.Join(
         [
-            Step($"Stop all API servers. Then, on {string.Join(", ", request.Targets)}:", Systemctl("stop", Topology.Members[0])),
+            "Stop all API servers.",
+            OnAll(Effect.StopsEtcd, "Then run", request.Targets, "stop"),
             $"Copy {source} to {Snapshot} on {string.Join(", ", members.AsEnumerable())}.",
-            .. members.Select(member => Step($"On {member}:", $"sh -ec {Quote(RestoreScript(member))}")),
-            Step("Only if that has succeeded on each of these hosts, run there:", Systemctl("start --no-block", Topology.Members[0])),
+            .. members.Select(member => Step(Effect.RenamesData, $"On {member}:", $"sh -ec {Quote(RestoreScript(member))}")),
+            OnAll(Effect.RestartsEtcd, "Only if that has succeeded on each of these hosts, run", members, "start --no-block"),
             $"Start the API servers, delete {Snapshot}, and refresh the topology with Import-EtcdCluster -Refresh."
                 + (canBump ? "" : " This etcd version cannot raise the revision, so also restart all kubelets and controllers."),
         ]);

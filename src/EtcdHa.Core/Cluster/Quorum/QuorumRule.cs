@@ -220,7 +220,7 @@ internal static class QuorumRule
             {
                 return Wait(
                     KubeletDown, $"{member.Name}: the kubelet is not running, so etcd's static pod cannot be stopped or started",
-                    ShellSteps.Step($"On {member}, start the kubelet:", "systemctl start kubelet"));
+                    "Get-EtcdCluster shows how to start the kubelet safely.");
             }
 
             if (host.All.Count > 1)

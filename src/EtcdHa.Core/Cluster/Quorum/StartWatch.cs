@@ -29,7 +29,7 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
     {
         if (_found.Stopping(member) is { } cause)
         {
-            Message steps = ShellSteps.Step(cause.Remedy, cause.Commands);
+            Message steps = ShellSteps.For(cause.Member, cause.Remedy, cause.Commands);
             return new(EtcdError.MemberBlocked, member, cause.Member, cause.Evidence.TrimEnd('.'), steps, cause.Id);
         }
 

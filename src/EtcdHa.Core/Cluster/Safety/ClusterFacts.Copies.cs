@@ -106,6 +106,28 @@ internal sealed partial record ClusterFacts
         ];
     }
 
+    /// <summary>Returns the revision that a member serves, or else has stored; null if it is unknown.</summary>
+    public long? LatestRevisionOn(EtcdMember member)
+        => UidKeys.GetValueOrDefault(member)?.Revision ?? Comparison.FirstOrDefault(row => row.Member == member)?.Revision
+            ?? HostOf(member)?.Position?.Revision;
+
+    /// <summary>Returns those of some members whose data is not known to exist outside them.</summary>
+    public IEnumerable<EtcdMember> WithOnlyCopy(IReadOnlyList<EtcdMember> members)
+    {
+        EtcdMember[] others = [.. Voters.Except(members).Where(IsHealthy)];
+        bool areOthersTrusted = HasQuorum && others.Length > 0 && !MayHaveLostData && !ListVerdict.Is(MemberListDoubt.Disputed);
+        foreach (EtcdMember member in members)
+        {
+            long? revision = LatestRevisionOn(member);
+            bool hasNoData = revision <= KnownRevision.Empty || HostOf(member) is { ClusterId: null, Data.DatabaseSize: null };
+            bool isAhead = !IsHealthy(member) && revision > (others.Max(LatestRevisionOn) ?? 0);
+            if (!hasNoData && (!areOthersTrusted || isAhead))
+            {
+                yield return member;
+            }
+        }
+    }
+
     /// <summary>A shared name or address only selects the copies to ask the operator about. It does not identify them.</summary>
     public bool SharesMember(DataCopy copy)
     {

@@ -141,8 +141,7 @@ internal sealed partial record HostFacts(
     /// </summary>
     public bool IsAwaitingFirstQuorum { get; init; }
 
-    /// <summary>The files besides etcd.yaml that define the etcd pod.</summary>
-    public IReadOnlyList<string> OtherEtcdManifests { get; init; } = [];
+    public IReadOnlyList<OtherManifest> OtherEtcdManifests { get; init; } = [];
 
     /// <inheritdoc cref="ApiServerFacts.IsInstalledQuery"/>
     public bool HasApiServer { get; init; }

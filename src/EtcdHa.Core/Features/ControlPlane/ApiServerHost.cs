@@ -240,14 +240,13 @@ internal sealed class ApiServerHost(
         catch (EtcdHaException e)
         {
             // Only a warning, so that the caller can keep waiting and can still roll back its change.
-            log.Warning(
-                ShellSteps.Step($"{HostName}: the kubelet could not be restarted. {e.Message} Run there:", "systemctl restart kubelet"));
+            log.Warning(ShellSteps.Step($"{HostName}: the kubelet could not be restarted. {e.Message} Run there:", ShellSteps.RestartKubelet));
         }
     }
 
     private void WarnNotVerified() => log.Warning(
         $"{HostName}: the API server is running, but its readiness could not be checked, because it rejects anonymous requests. "
-            + "To check its readiness, run this against that API server:" + ShellSteps.Command("kubectl get --raw /readyz"));
+            + "To check its readiness, run this against that API server:" + new CommandLine("kubectl get --raw /readyz", Effect.Reads));
 
     public static Uri UrlOf(ApiServerManifest? manifest)
     {

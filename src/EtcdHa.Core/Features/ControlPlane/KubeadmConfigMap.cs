@@ -14,7 +14,7 @@ internal sealed class KubeadmConfigMap
 {
     public const string Name = "configmap kubeadm-config -n kube-system";
 
-    public static readonly CommandLine EditCommand = new($"kubectl edit {Name}", CommandShell.Posix);
+    public static readonly CommandLine EditCommand = new($"kubectl edit {Name}", Effect.ChangesObjects);
     public const string Kubectl = "timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s";
 
     private const string Field = "ClusterConfiguration";

@@ -275,7 +275,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
 
     private EtcdClusterException ConfigRefused(string verb) => MigrationErrors.Refused(
         Combined, $"kubeadm's ClusterConfiguration could not be {verb} on any control plane host",
-        ShellSteps.Step("Make sure that this works on one of them:", $"{ShellSteps.Kubectl} get {KubeadmConfigMap.Name}"));
+        ShellSteps.Step(Effect.Reads, "Make sure that this works on one of them:", $"{ShellSteps.Kubectl} get {KubeadmConfigMap.Name}"));
 
     /// <param name="Manifest">The manifest when the plan was made.</param>
     /// <param name="IsSwitched">Whether that manifest lists a new member.</param>

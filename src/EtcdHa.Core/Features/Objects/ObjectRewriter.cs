@@ -64,6 +64,7 @@ internal sealed class ObjectRewriter(
             select $"{ShellSteps.Kubectl} patch --type merge -p {{}} {space}-- "
                 + $"{PosixShell.Word(same.Key.Type)} {string.Join(' ', names)}";
         return ShellSteps.Step(
+            Effect.ChangesObjects,
             "These objects were not rewritten, and may still have an old encryption key or storage version:\n"
                 + ObjectText.Problems(left.Select(item => (StorageFormats.Describe(item), (ObjectKey?)item.Key)))
                 + (_firstProblem is null ? "" : $"\nCause: {_firstProblem}")

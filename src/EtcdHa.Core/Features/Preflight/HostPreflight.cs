@@ -75,9 +75,18 @@ internal static class HostPreflight
         Target = result.Target,
         Severity = result.Severity,
         Finding = result.Finding,
-        Advice = ShellSteps.Step(result.Remedy, result.Commands),
+        Advice = AdviceFor(subject, result),
         Value = result.Value,
         IsFixedByInstall = result.IsFixedByInstall,
         ErrorId = result.ErrorId,
     };
+
+    // Only the status knows whether a member of an existing cluster may start.
+    private static Message AdviceFor(CheckSubject subject, CheckResult result)
+    {
+        bool startsEtcd = result.Commands.Any(command => command.Effects is not (Effect.Reads or Effect.ChangesHost));
+        return startsEtcd && subject.Topology.ClusterId is not null
+            ? result.Remedy + " That can start etcd, so if the host is a member, take the commands from Get-EtcdCluster."
+            : ShellSteps.For(subject.Member, result.Remedy, result.Commands);
+    }
 }

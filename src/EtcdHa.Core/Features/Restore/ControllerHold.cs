@@ -164,9 +164,6 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
         {
             EtcdClusterException error =
                 new(EtcdError.RestoredObjectsUnreadable, state.Desired, listed.Problem) { Subject = state.Desired };
-            error.Advice = "Check that the API server has the same encryption keys as before the damage. "
-                + (listed.HasMany ? Message.Empty : ApiServerFindings.Deletion(state.Desired, state.Members[0], listed.Unreadable))
-                + error.Advice;
             context.Events.Incomplete(error);
         }
         else if (listed.Problem is { } problem)

@@ -50,8 +50,9 @@ internal sealed class ExternalControllers(ClusterContext context)
             string where = hosts.Length == 0 ? "On each"
                 : $"The controller manager and the scheduler were restarted on {hosts}. On any other";
             return "The other Kubernetes components also cache data from before the restore. "
-                + ShellSteps.Step($"{where} control plane host, run:", "kill $(pidof kube-controller-manager kube-scheduler)")
-                + ShellSteps.Step("Restart the Pods of operators and other controllers. On every node, run:", "systemctl restart kubelet");
+                + ShellSteps.Step(
+                    Effect.StartsControlPlane, $"{where} control plane host, run:", "kill $(pidof kube-controller-manager kube-scheduler)")
+                + ShellSteps.Step("Restart the Pods of operators and other controllers. On every node, run:", ShellSteps.RestartKubelet);
         }
     }
 

@@ -79,7 +79,7 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
 
     private Message Remedy(EtcdTopology topology, string stagingPath, OldHost[] running)
     {
-        Message replace = ShellSteps.Step($"To give up that data, run on {AddressesOf(running)}:", StopCommand)
+        Message replace = ShellSteps.Step(Effect.StopsEtcd, $"To give up that data, run on {AddressesOf(running)}:", StopCommand)
             + "Then run the restore again with these addresses in -LostMember.";
         if (running[0].Peer.Member is not null)
         {

@@ -41,7 +41,7 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
         {
             Message restored = "etcd was restored. The kubelets and controllers cache data from before the restore. "
                 + ShellSteps.Step(
-                    "Restart the Pods of operators and other controllers. On every worker node, run:", "systemctl restart kubelet");
+                    "Restart the Pods of operators and other controllers. On every worker node, run:", ShellSteps.RestartKubelet);
             const string OldQuorum = "Keep the lost nodes away from the network until they are reset. Together, they could run the old "
                 + "cluster again.";
             return state.Dropped.Count == 0 ? restored : Message.Join(restored, OldQuorum, KubeadmInstructions.ForgetNodes(state.Dropped));

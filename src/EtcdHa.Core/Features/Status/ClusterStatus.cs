@@ -14,7 +14,7 @@ internal static class ClusterStatus
     {
         IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
         string[] versions = [.. facts.Health.Select(h => h.Version).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
-        (long Size, long Quota, long? InUse)? fullest = DataFindings.Fullest(facts);
+        DatabaseUse? fullest = DataFindings.Fullest(facts);
 
         // A caller may keep the status of thousands of clusters, and no view needs the hosts' raw answers.
         ClusterFacts kept = facts with { Hosts = [.. facts.Hosts.Select(host => host with { Answer = null })] };

@@ -16,6 +16,11 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
     private readonly EtcdFinding[] _problems = [.. cluster.Findings.Where(finding => finding.IsProblem)];
     private readonly List<string> _leftOut = [];
 
+    // Without a step for now, those for later are the fix.
+    private EtcdAction[] Fixes => [.. cluster.NextSteps.Where(step => step.Timing == cluster.NextSteps[0].Timing)];
+
+    private EtcdAction[] Later => [.. cluster.NextSteps.Except(Fixes)];
+
     public static Message Of(EtcdClusterStatus cluster)
         => new StatusView(cluster, cluster.Facts is ClusterFacts facts && facts.Parts.HasFlag(FactParts.Drift)).Write();
 
@@ -89,6 +94,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
     {
         bool isChoice = _problems.Where(finding => finding.CausedBy is null).SelectMany(finding => finding.Actions)
             .Any(action => action is { Kind: EtcdActionKind.Restore or EtcdActionKind.FetchCopy, Timing: not EtcdActionTiming.Later });
+        isChoice |= Fixes.Concat(WayOut()).Any(step => step.Condition.HasFlag(EtcdActionCondition.NoNewerCopyExists));
         bool hasStrangers = _problems.Any(finding => finding.Id == EtcdFindingId.BackupMissing)
             && _facts?.Copies.Any(copy => copy is { Kind: EtcdDataCopyKind.File, Relation: Relation.Unknown }) == true;
         if (!isComplete && !isChoice && !hasStrangers)
@@ -137,18 +143,15 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
 
     private IEnumerable<Message> Steps()
     {
-        EtcdAction[] now = [.. cluster.NextSteps.Where(step => step.Timing == EtcdActionTiming.Now)];
-        EtcdAction[] later = [.. cluster.NextSteps.Except(now)];
         EtcdAction[] blocked = [.. BlockedOf(_problems).DistinctBy(step => (step.Task, step.Blocker))];
         EtcdAction[] inTheWay = [.. BlockedOf(_problems.Where(NeedsBlocker)).DistinctBy(step => step.Blocker)];
         IEnumerable<EtcdAction> otherBlocked =
             Optional([.. blocked.ExceptBy(inTheWay.Select(s => (s.Task, s.Blocker)), s => (s.Task, s.Blocker))], "blocked step");
         return
         [
-            .. Section("Fix", [.. StepText.Tree(now.Length > 0 ? now : later)]),
+            .. Section("Fix", [.. StepText.Tree(Fixes)]),
             .. Section("Blocked", [.. inTheWay.Concat(otherBlocked).Select(StepText.Of)]),
-            .. Section(
-                "Later", now.Length == 0 ? [] : [.. StepText.Tree(Optional(later, "later step")), .. isComplete ? [] : WayOut(later)]),
+            .. Section("Later", [.. StepText.Tree(Optional(Later, "later step")), .. isComplete ? [] : WayOut().Select(WithoutCommands)]),
             .. Section("Runbook", [.. _problems.Where(f => f.Actions.Count > 0).Take(1).Select(f => $"Get-Help {f.Runbook}")]),
         ];
 
@@ -158,14 +161,16 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
         // The steps of a symptom are the way out if its cause cannot be fixed. Their blocker matters if there is no other way out.
         bool NeedsBlocker(EtcdFinding finding) => finding.CausedBy is null
             ? finding.Severity == EtcdFindingSeverity.Critical || finding.Actions.All(step => step.Timing != EtcdActionTiming.Now)
-            : later.Length == 0;
+            : cluster.NextSteps.All(step => step.Timing == EtcdActionTiming.Now);
     }
 
-    // One step, with its conditions and its loss, but without its command.
-    private static IEnumerable<Message> WayOut(EtcdAction[] later) => later
+    // The one step for later that the short view shows.
+    private IEnumerable<EtcdAction> WayOut() => Later
         .Where(step => (step.Condition & (EtcdActionCondition.CauseRemains | EtcdActionCondition.ProblemPersists)) != 0)
-        .OrderBy(step => step.Kind is EtcdActionKind.Start or EtcdActionKind.Inspect).Take(1)
-        .Select(step => StepText.Of(step with { Task = step.Task.Summary("").TrimEnd(), CommandLine = null, Sequel = Message.Empty }));
+        .OrderBy(step => step.Kind is EtcdActionKind.Start or EtcdActionKind.Inspect).Take(1);
+
+    private static Message WithoutCommands(EtcdAction step) => StepText.Of(
+        step with { Task = step.Task.Summary("").TrimEnd(), Details = Message.Empty, CommandLine = null, Sequel = Message.Empty });
 
     private IEnumerable<Message> Notes()
     {

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record OtherDatabase(string Path)
 {
     /// <summary>Where the advice keeps data that a mount would hide. No data disk is mounted above it.</summary>
-    public const string BeforeMountPrefix = "/root/etcd-before-mount-";
+    public const string CopyPrefix = "/root/etcd-copy-";
 
     private const string KubeadmFolder = "/etc/kubernetes/tmp/";
 
@@ -68,7 +68,7 @@ internal sealed record OtherDatabase(string Path)
             else
                 search "$data"* "$parent"/*etcd* "$parent"/member*
             fi
-            search {{KubeadmFolder}}kubeadm-backup-etcd* {{BeforeMountPrefix}}*
+            search {{KubeadmFolder}}kubeadm-backup-etcd* {{CopyPrefix}}*
             """;
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
         return new(script.ReplaceLineEndings("\n"), Read) { Needs = [data] };

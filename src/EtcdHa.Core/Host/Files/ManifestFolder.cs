@@ -1,9 +1,13 @@
+using System.Buffers.Text;
+using System.Text;
+using EtcdHa.Core.Transport.Shell;
+
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>The files other than etcd.yaml in a host's static pod folder. The kubelet treats each as a pod manifest.</summary>
 /// <param name="Others">Includes symbolic links, but not names that start with a dot, which the kubelet ignores.</param>
-/// <param name="OtherEtcds">Those of <paramref name="Others"/> that are etcd manifests.</param>
-internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<string> OtherEtcds)
+/// <param name="OtherEtcds">The first five of <paramref name="Others"/> that are etcd manifests.</param>
+internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<OtherManifest> OtherEtcds)
 {
     private const string Script = $$"""
         set --
@@ -13,12 +17,20 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         done
         if [ $# -gt 0 ]; then
             printf 'foreign|%s\n' "$@"
-            grep -lE '^  name: "?etcd"?$|component: "?etcd"?$' "$@" | prefixed 'foreign-etcd|'
+            grep -lE '^  name: "?etcd"?$|component: "?etcd"?$' "$@" | head -n 5 | while IFS= read -r file; do
+                printf 'foreign-etcd|%s|%s\n' "$(regular_text "$file" | base64 -w0)" "$file"
+            done
         fi
         echo 'folder|'
         """;
 
     /// <summary>The result is null if the host did not list the folder.</summary>
     public static HostQuery<ManifestFolder?> Query { get; } = new(
-        Script, answer => answer.Value("folder") is null ? null : new(answer.Values("foreign"), answer.Values("foreign-etcd")));
+        Script, answer => answer.Value("folder") is null ? null : new(answer.Values("foreign"), [.. OtherEtcdsIn(answer)]));
+
+    private static IEnumerable<OtherManifest> OtherEtcdsIn(RemoteAnswer answer) => answer.Rows("foreign-etcd", 2)
+        .Select(row => new OtherManifest(row[1], Base64.IsValid(row[0]) ? Encoding.UTF8.GetString(Convert.FromBase64String(row[0])) : ""));
 }
+
+/// <summary>A file besides etcd.yaml that defines the etcd pod.</summary>
+internal sealed record OtherManifest(string Path, string Text);

@@ -122,7 +122,8 @@ public sealed class CauseSearchTests : IDisposable
 
         HostAnswer answer = await cluster.Host.Session.QueryAsync([HostFirewall.Query], TestContext.Current.CancellationToken);
 
-        Assert.Contains(command, HostFirewall.Of(cluster.Member, answer)!.Open(cluster.Member, [2380]).Commands);
+        Assert.Contains(
+            $"sudo {command}", HostFirewall.Of(cluster.Member, answer)!.Open(cluster.Member, [2380]).Commands.Select(one => one.Text));
     }
 
     // Without a zone, firewall-cmd prints "success" and opens the port in the default zone.
@@ -143,8 +144,8 @@ public sealed class CauseSearchTests : IDisposable
             [HostFirewall.Query, HostFirewall.ZoneQuery(cluster.Member)], TestContext.Current.CancellationToken);
 
         Assert.Equal(
-            [$"firewall-cmd {option}--add-port=2380/tcp", $"firewall-cmd --permanent {option}--add-port=2380/tcp"],
-            HostFirewall.Of(cluster.Member, answer)!.Open(cluster.Member, [2380]).Commands);
+            [$"sudo firewall-cmd {option}--add-port=2380/tcp", $"sudo firewall-cmd --permanent {option}--add-port=2380/tcp"],
+            HostFirewall.Of(cluster.Member, answer)!.Open(cluster.Member, [2380]).Commands.Select(one => one.Text));
     }
 
     public void Dispose() => _runtime.Dispose();

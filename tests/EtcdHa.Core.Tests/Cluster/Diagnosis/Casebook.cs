@@ -115,9 +115,9 @@ internal static class Casebook
         ["data: the first node has started empty beside wiped nodes"] = () => Stacked(Empty, Wiped, Wiped),
         ["data: a single node has started empty, with an etcdctl snapshot"] = () => Bare(Stacked(Empty)),
         ["data: the hosts were reverted to before a restore"] = () => External(Old, Old, Old),
-        ["data: every node was restored by hand"] = () => ModelFacts.Of(
-            new ModelCluster([Up, Up, Up], Workstation: Workstation.OldClusterId).Stacked(),
-            host => host with { Etcd = host.Etcd with { DataIds = new(1, host.Etcd.DataIds!.Value.ClusterId) } }),
+        ["data: every node was restored by hand"] = RestoredByHand,
+        ["data: every node was restored by hand, and the staging folder has no CA"]
+            = () => RestoredByHand() with { Staged = Healthy.Staged with { Ca = null, HasCaKey = false } },
         ["data: one member differs"] = () => Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Inconsistent),
         ["data: no majority"] = () => Compared(EtcdDataState.NoMajority, EtcdDataState.NoMajority, EtcdDataState.NoMajority),
         ["data: no member commits anything"] = () => WithHealth(Healthy, row => row with
@@ -146,8 +146,6 @@ internal static class Casebook
         {
             Backups = [new("/var/lib/etcd-backups/1.db", Healthy.ClusterId!, ModelFacts.Now.AddHours(1), 90) { Uid = ModelFacts.Uid }],
         }),
-        ["copies: lost nodes serve the replaced cluster"]
-            = () => Stacked(Up) with { ReturnedHosts = [new("10.0.0.7", 2379, "a1"), new("10.0.0.8", 2379, "a1")] },
         ["copies: the restored node does not answer"] = () => BesideRestored(Stacked(Exited, Dead, Exited)),
         ["copies: an old node has returned beside the restored one"] = ()
             => BesideRestored(WithHealth(Stacked(Exited, Dead, Up), row => row.MemberId is null ? row : row with { ClusterId = "f0" })),
@@ -184,7 +182,7 @@ internal static class Casebook
         ["upkeep: a host was edited"] = Edited,
         ["upkeep: the backups fail"] = FailingBackups,
         ["upkeep: authentication is enabled"] = () => Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Unknown),
-    }.Concat(KubernetesCases.All).Concat(SalvageCases.All).ToDictionary();
+    }.Concat(KubernetesCases.All).Concat(SalvageCases.All).Concat(HazardCases.All).ToDictionary();
 
     public static ClusterFacts External(params ModelHost[] hosts) => ModelFacts.Of(new(hosts));
 
@@ -204,7 +202,7 @@ internal static class Casebook
         static EtcdMember Mark(EtcdMember member) => member with { UnknownSettings = "its manifest was unusable" };
     }
 
-    private static ClusterFacts Service(ClusterFacts facts)
+    public static ClusterFacts Service(ClusterFacts facts)
         => facts with { Topology = facts.Topology with { ManagedBy = EtcdManager.Systemd } };
 
     private static ClusterFacts Guessed(ClusterFacts facts) => facts with { Topology = facts.Topology with { IsMemberListGuessed = true } };
@@ -251,6 +249,10 @@ internal static class Casebook
     public static ClusterFacts WithFirstHost(ClusterFacts facts, Func<HostFacts, HostFacts> change)
         => facts.WithHosts(host => host == facts.Hosts[0] ? change(host) : host);
 
+    private static ClusterFacts RestoredByHand() => ModelFacts.Of(
+        new ModelCluster([Up, Up, Up], Workstation: Workstation.OldClusterId).Stacked(),
+        host => host with { Etcd = host.Etcd with { DataIds = new(1, host.Etcd.DataIds!.Value.ClusterId) } });
+
     private static ClusterFacts MovedAside()
     {
         const string Database = "/var/lib/etcd.bak/member/snap/db";
@@ -291,13 +293,13 @@ internal static class Casebook
         from member in Healthy.Topology.Members
         let open = new HostFirewall(member.Address, "nftables", ["inet filter input"]).Open(member, [2380])
         select new HostCause(
-            PortBlocked, member, "a firewall blocks connections from the other members to TCP 2380 (peer port)", open.Remedy,
-            open.Commands));
+            PortBlocked, member, "a firewall blocks connections from the other members to TCP 2380 (peer port)", Effect.ChangesHost,
+            open.Remedy, open.Commands));
 
     private static ClusterFacts RejectedCertificates() => WithCauses(
         Guessed(WithoutLeader()) with { Staged = Healthy.Staged with { HasCaKey = false } },
         Healthy.Topology.Members.Skip(1).Select(member => new HostCause(
-            PeerCertificateRejected, member, "its peer certificate is rejected by infra0", $"Issue a peer certificate for {member}.", [])));
+            PeerCertificateRejected, member, "its peer certificate is rejected by infra0", Effect.ReplacesKeys, $"Issue a peer certificate for {member}.")));
 
     // CauseChecks has the real texts.
     private static ClusterFacts OtherCauses() => WithCauses(
@@ -307,7 +309,7 @@ internal static class Casebook
             KubeletDown, AddressMissing, PortInUse, RuntimeDown, CgroupDriverMismatch, SwapEnabled, ImageNotPulled, EtcdStoppedByKubelet,
             ManifestInvalid, PodNotStarted, DuplicateManifest, DataOwnerWrong, OutOfMemory, ClockWrong,
         ]
-        select new HostCause(id, Healthy.Topology.Members[2], $"the evidence of {id}", $"The remedy for {id}.", []));
+        select new HostCause(id, Healthy.Topology.Members[2], $"the evidence of {id}", Effect.MayStartPod, $"The remedy for {id}."));
 
     private static ClusterFacts WithoutTrustedKey(ClusterFacts facts)
     {

@@ -156,7 +156,7 @@ public sealed class GuessedMemberListTests
     {
         EtcdClusterStatus status = ClusterStatus.Of(NeverRemoved(BesideWiped with { Hosts = [.. BesideWiped.Hosts.Take(2)] }));
 
-        Assert.Equal(HostCanReturn, status.NextSteps[0].Condition);
+        Assert.Equal(HostCanReturn | EarlierDataIsWanted, status.NextSteps[0].Condition);
         Assert.Equal(
             [HostIsGone | PresentDataIsWanted, HostIsGone | EarlierDataIsWanted],
             status.NextSteps.Where(step => step.Cmdlet.Length > 0).Select(step => step.Condition));

@@ -108,7 +108,8 @@ internal static class KubernetesCases
         ["log: etcd keeps being killed"] = Killed,
         ["log: etcd keeps being killed for lack of memory"] = () => Killed() with
         {
-            Causes = new([new(EtcdFindingId.OutOfMemory, First, "etcd was killed", "Add memory.", []) { Stops = [First.Name] }], []),
+            Causes = new(
+                [new(EtcdFindingId.OutOfMemory, First, "etcd was killed", Effect.MayStartPod, "Add memory.") { Stops = [First.Name] }], []),
         },
     };
 

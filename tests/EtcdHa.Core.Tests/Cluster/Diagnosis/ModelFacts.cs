@@ -121,7 +121,8 @@ internal static class ModelFacts
 
     private static HostCause ReadOnlyDisk(EtcdMember member) => new(
         EtcdFindingId.DiskReadOnly, member, "the file system of /var/lib/etcd is read-only",
-        $"If the disk is intact, mount it again on {member}:", ["mount -o remount,rw /var/lib/etcd", "systemctl restart kubelet"])
+        Effect.ChangesHost, "If the disk is intact, mount it again.", new("sudo mount -o remount,rw /var/lib/etcd", Effect.ChangesHost),
+        new("sudo systemctl restart kubelet", Effect.MayStartPod))
     {
         Stops = [member.Name],
     };

@@ -25,7 +25,7 @@ public sealed class SplitTests
 
         EtcdFinding split = Assert.Single(status.Findings, finding => finding.Actions.Count > 0);
         Assert.Equal((EtcdFindingId.SeparateClusters, EtcdFindingSeverity.Critical), (split.Id, split.Severity));
-        Wording.Mentions(split.Evidence, "infra1, infra2 have 40 keys at revision 200", "infra0 has 3 keys at revision 900");
+        Wording.Mentions(split.Evidence, "infra1, infra2: 40 keys at revision 200", "infra0: 3 keys at revision 900");
         Assert.Equal(("Repair-EtcdMember", "infra0"), (split.Actions[0].Cmdlet, split.Actions[0].Members.Single()));
         Assert.Contains("-FromMember infra0 -ClusterName prod -Rollback", split.Actions[1].Command, StringComparison.Ordinal);
         Assert.All(status.NextSteps, step => Assert.NotEqual(None, step.Condition));
@@ -46,7 +46,7 @@ public sealed class SplitTests
 
         string text = StatusView.Of(ClusterStatus.Of(facts with { Hosts = [first, .. facts.Hosts.Skip(1)] })).ToString();
 
-        Wording.Mentions(text, "infra0 has 3 keys at revision 900, and was created by a restore");
+        Wording.Mentions(text, "infra0: 3 keys at revision 900, created by a restore");
         Assert.DoesNotContain("after the loss", text, StringComparison.Ordinal);
     }
 
@@ -95,7 +95,7 @@ public sealed class SplitTests
         IReadOnlyList<EtcdAction> steps = ClusterStatus.Of(facts with { Hosts = [.. facts.Hosts.Take(2)] }).NextSteps;
 
         Assert.Contains(steps, step => step.Condition.HasFlag(HostIsGone));
-        Assert.Contains(steps.TakeWhile(step => !step.Condition.HasFlag(HostIsGone)), step => step.Condition == HostCanReturn);
+        Assert.Contains(steps.TakeWhile(step => !step.Condition.HasFlag(HostIsGone)), step => step.Condition.HasFlag(HostCanReturn));
     }
 
     [Fact]

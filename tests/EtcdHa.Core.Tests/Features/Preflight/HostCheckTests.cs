@@ -231,7 +231,7 @@ public sealed class HostCheckTests
     [InlineData("folder|", EtcdCheckSeverity.Passed)]
     [InlineData("folder|\nforeign|/etc/kubernetes/manifests/kube-apiserver.yaml", EtcdCheckSeverity.Warning)]
     [InlineData(
-        "folder|\nforeign|/etc/kubernetes/manifests/etcd.yaml.bak\nforeign-etcd|/etc/kubernetes/manifests/etcd.yaml.bak",
+        "folder|\nforeign|/etc/kubernetes/manifests/etcd.yaml.bak\nforeign-etcd||/etc/kubernetes/manifests/etcd.yaml.bak",
         EtcdCheckSeverity.Error)]
     public void A_second_etcd_manifest_in_the_manifest_folder_is_an_error_and_other_files_are_a_warning(
         string lines, EtcdCheckSeverity severity)

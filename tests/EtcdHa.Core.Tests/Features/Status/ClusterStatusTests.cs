@@ -66,8 +66,8 @@ public sealed class ClusterStatusTests
     public static TheoryData<string, EtcdEndpointHealth, EtcdClusterState, string> Troubles { get; } = new()
     {
         { "alarm", Health with { Alarms = ["NOSPACE"] }, AtRisk, "the alarm NOSPACE is active, so the cluster rejects writes" },
-        { "database", Health with { DbSize = 1700, DbSizeQuota = 2000 }, Degraded, "a database uses 1.7 kB of its 2.0 kB quota" },
-        { "lag", Health with { RaftIndex = 4000, RaftAppliedIndex = 4000 }, Degraded, "a member is 6000 entries behind" },
+        { "database", Health with { DbSize = 1700, DbSizeQuota = 2000 }, Degraded, "the database uses 1.7 kB of its 2.0 kB quota" },
+        { "lag", Health with { RaftIndex = 4000, RaftAppliedIndex = 4000 }, Degraded, "the member is 6000 entries behind" },
         { "versions", Health with { Version = "3.6.14" }, Degraded, "an upgrade is unfinished; the members run etcd 3.5.33 and 3.6.14" },
         { "patches", Health with { Version = "3.5.34" }, Ok, "" },
         {
@@ -244,7 +244,7 @@ public sealed class ClusterStatusTests
         EtcdClusterStatus status = ClusterStatus.Of(facts) with { Findings = [note] };
 
         Assert.Equal(
-            ["Note     A file is missing. Look.", $"      {command}"],
+            ["Note     A file is missing. Look.", $"           {command}"],
             StatusView.Of(status).ToString().Split('\n').SkipWhile(line => !line.StartsWith("Note ", StringComparison.Ordinal)).Take(2));
     }
 

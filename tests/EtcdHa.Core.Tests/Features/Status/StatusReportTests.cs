@@ -110,7 +110,7 @@ public sealed partial class StatusReportTests
             ["infra0", "infra1", "infra2"],
             name => Assert.Single(lines, line => line.Contains($"  {name}  10.", StringComparison.Ordinal)));
         Assert.Equal(namesRepair, lines.Any(line => line.EndsWith("-Member infra2 -Address <new host>", StringComparison.Ordinal)));
-        Assert.Equal(inspectsHosts, lines.Any(line => line.StartsWith("      Get-EtcdCluster ", StringComparison.Ordinal)));
+        Assert.Equal(inspectsHosts, lines.Any(line => line.TrimStart().StartsWith("Get-EtcdCluster ", StringComparison.Ordinal)));
     }
 
     // The syntax of gauges in Prometheus' exposition_formats.

@@ -16,7 +16,7 @@ internal sealed class UnknownHostKeys(ISshConnector connector, Func<string, Task
     : ISshConnector
 {
     private static readonly Message HowToCheck = "Compare each fingerprint with the output of this command on its host:"
-        + new CommandLine("cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -", CommandShell.Posix);
+        + new CommandLine("cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -", Effect.Reads);
 
     // A host that takes longer than this to present its key is asked about separately.
     private static readonly TimeSpan CollectionTime = TimeSpan.FromSeconds(3);

@@ -1,0 +1,150 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Tests.Features.Status;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+/// <summary>
+/// Pastes every manual step that states no loss, with every condition answered with yes. The test reads the commands, not their declared
+/// effects, so it also fails for a wrong declaration.
+/// </summary>
+public sealed partial class HarmTests
+{
+    public static TheoryData<string> Hazards => [.. HazardCases.All.Keys];
+
+    [Theory]
+    [MemberData(nameof(Hazards))]
+    public void No_step_without_a_stated_loss_costs_a_write_or_the_quorum(string name)
+    {
+        ClusterFacts facts = HazardCases.All[name]();
+        IReadOnlyList<EtcdFinding> findings = ClusterDiagnosis.Of(facts);
+
+        Assert.Contains(findings, finding => finding.IsProblem);
+        foreach (EtcdAction step in findings.SelectMany(finding => finding.Actions).Where(step => step.DataLoss.Length == 0))
+        {
+            Paste(facts, step);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Hazards))]
+    public void Every_mount_over_data_copies_that_data_first(string name)
+    {
+        IEnumerable<string> commands = ClusterDiagnosis.Of(HazardCases.All[name]()).SelectMany(finding => finding.Actions)
+            .SelectMany(step => step.Instructions.Lines).Select(line => line.Command?.Text).OfType<string>();
+
+        Assert.All(commands.Where(text => Has(text, "sudo mount -- ")), text => Assert.Matches(@"cp -a .* && sudo mount -- ", text));
+    }
+
+    [Fact]
+    public void A_host_of_a_replaced_cluster_is_started_only_if_its_data_is_wanted()
+    {
+        ClusterFacts facts = HazardCases.All["hazard: the hosts of a replaced cluster are down"]();
+
+        EtcdAction[] starts = [.. Planner.NextSteps(ClusterDiagnosis.Of(facts)).Where(step => step.Kind == EtcdActionKind.Reconnect)];
+
+        Assert.NotEmpty(starts);
+        Assert.All(starts, step => Assert.True(step.Condition.HasFlag(EtcdActionCondition.EarlierDataIsWanted)));
+    }
+
+    [Fact]
+    public void A_stopped_kubelet_on_a_host_with_its_own_data_gets_one_plain_command()
+    {
+        ClusterFacts facts = Casebook.Stacked(ModelHost.Healthy).WithHosts(h => h with { Etcd = h.Etcd with { IsKubeletRunning = false } });
+
+        EtcdAction step = Assert.Single(Planner.NextSteps(ClusterDiagnosis.Of(facts)));
+
+        Assert.Equal((EtcdActionCondition.None, ""), (step.Condition, step.DataLoss));
+        Assert.Equal("sudo systemctl start kubelet", Assert.Single(step.Instructions.Lines, line => line.Command is not null).Command!.Text);
+    }
+
+    private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
+
+    private static void Paste(ClusterFacts facts, EtcdAction step)
+    {
+        string[] commands = [.. step.Instructions.Lines.Select(line => line.Command?.Text).OfType<string>()];
+        Assert.DoesNotContain(commands, command => Has(command, "deleterange") || Has(command, "kubeadm reset"));
+        Assert.False(facts.ReturnedHosts.Count > 0 && step.Kind == EtcdActionKind.Stop && step.Timing != EtcdActionTiming.Blocked);
+        int interrupted = 0;
+        foreach (HostFacts host in facts.Hosts.Where(host => step.Members.Contains(host.Member.Name)))
+        {
+            PastedHost pasted = new(host);
+            foreach (string command in commands)
+            {
+                pasted.Run(command);
+            }
+
+            interrupted += pasted.WasInterrupted && facts.IsHealthy(host.Member) ? 1 : 0;
+        }
+
+        if (Has(step.Description, "one host at a time"))
+        {
+            interrupted = Math.Min(interrupted, 1);
+        }
+
+        bool statesOutage = Has(step.Description, "is unavailable") || step.Condition.HasFlag(EtcdActionCondition.OutageIsAcceptable);
+        Assert.True(interrupted <= facts.Quorum.FaultTolerance || statesOutage, $"the quorum is lost by: {step}");
+    }
+
+    [GeneratedRegex(@"/etc/kubernetes/manifests/[\w.]+")]
+    private static partial Regex ManifestPath();
+
+    // The writes are in /var/lib/etcd, as it is now.
+    private sealed class PastedHost(HostFacts host)
+    {
+        private readonly Dictionary<string, string?> _manifests =
+            new(host.OtherEtcdManifests.ToDictionary(file => file.Path, file => (string?)file.Text))
+            {
+                [MemberSteps.ManifestPath] = host.Etcd.Manifest,
+            };
+
+        private bool _isKubeletRunning = host.Etcd.IsKubeletRunning;
+
+        public bool WasInterrupted { get; private set; }
+
+        public void Run(string command)
+        {
+            Assert.False(Has(command, "sudo mount ") && host.ClusterId is not null, $"data is hidden by: {command}");
+            string[] paths = [.. ManifestPath().Matches(command).Select(match => match.Value).Distinct()];
+            if (Has(command, "mv -n "))
+            {
+                _manifests[paths[1]] = _manifests[paths[0]];
+                _manifests[paths[0]] = null;
+            }
+            else if (Has(command, "mv "))
+            {
+                Array.ForEach(paths, path => _manifests[path] = null);
+            }
+            else if (Has(command, "systemctl") && command.EndsWith(" kubelet", StringComparison.Ordinal))
+            {
+                _isKubeletRunning = Has(command, "start ") || Has(command, "--now") || (_isKubeletRunning && !Has(command, "stop "));
+            }
+            else
+            {
+                return;
+            }
+
+            if (_isKubeletRunning)
+            {
+                ApplyManifests(command);
+            }
+        }
+
+        // The kubelet may choose any of the files.
+        private void ApplyManifests(string command)
+        {
+            string[] manifests = [.. _manifests.Values.OfType<string>()];
+            foreach (string manifest in manifests)
+            {
+                Assert.False(Has(manifest, "etcd-restored"), $"etcd starts on old data after: {command}");
+                Assert.False(Has(manifest, "--force-new-cluster"), $"etcd removes the other members after: {command}");
+            }
+
+            WasInterrupted |= manifests.Length == 0 || !manifests.All(
+                manifest => host.Etcd.Own is [var etcd] && ManifestDifference.CommandOf(manifest)!.SequenceEqual(etcd.Arguments));
+        }
+    }
+}
