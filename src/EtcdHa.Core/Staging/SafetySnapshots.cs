@@ -11,6 +11,7 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     public const int Kept = 3;
 
     private const string AfterBreak = "-after-break.db";
+    private const string BeforeUpgrade = "-before-upgrade.db";
 
     /// <summary>Returns the paths of the fully downloaded snapshots, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
@@ -19,12 +20,10 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     public IEnumerable<string> WithoutBreak() => List().Where(path => !IsAfterBreak(path));
 
     /// <summary>Renames a snapshot that may lack data which the cluster had before, and returns the new path.</summary>
-    public static string MarkAfterBreak(string path)
-    {
-        string marked = Path.ChangeExtension(path, null) + AfterBreak;
-        FileRetry.Move(path, marked, overwrite: true);
-        return marked;
-    }
+    public static string MarkAfterBreak(string path) => Mark(path, AfterBreak);
+
+    /// <summary>Renames the first snapshot of an upgrade, so that it is kept until the next upgrade. Returns the new path.</summary>
+    public static string MarkBeforeUpgrade(string path) => Mark(path, BeforeUpgrade);
 
     /// <summary>Returns the path for a new snapshot, and writes the staging folder's .gitignore.</summary>
     public string Prepare(DateTimeOffset now)
@@ -35,23 +34,33 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     }
 
     /// <summary>Deletes safety snapshots until <see cref="Kept"/> remain: first those from after a break, then the oldest.</summary>
+    /// <remarks>The first snapshot of the last upgrade is kept in addition.</remarks>
     /// <param name="verified">The snapshot that was just saved and verified. This snapshot is kept regardless of its timestamp.</param>
     /// <param name="inUse">A snapshot that is being restored. It is kept in addition.</param>
     /// <returns>The deleted files.</returns>
-    public IReadOnlyList<string> Prune(string verified, string? inUse = null) =>
-    [
-        .. List().ExceptBy([Path.GetFileName(verified), Path.GetFileName(inUse)], Path.GetFileName).OrderBy(IsAfterBreak)
-            .Skip(Kept - 1).SelectMany(folder.Files.Delete),
-    ];
+    public IReadOnlyList<string> Prune(string verified, string? inUse = null)
+    {
+        string? beforeUpgrade = List().FirstOrDefault(path => path.EndsWith(BeforeUpgrade, StringComparison.Ordinal));
+        string?[] spared = [verified, inUse, beforeUpgrade];
+        IEnumerable<string> others = List().ExceptBy(spared.Select(Path.GetFileName), Path.GetFileName);
+        return [.. others.OrderBy(IsAfterBreak).Skip(Kept - 1).SelectMany(folder.Files.Delete)];
+    }
 
     /// <summary>Deletes all snapshots, including partly downloaded ones.</summary>
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Remove() => [.. Files().SelectMany(folder.Files.Delete)];
 
+    private static string Mark(string path, string suffix)
+    {
+        string marked = Path.ChangeExtension(path, null) + suffix;
+        FileRetry.Move(path, marked, overwrite: true);
+        return marked;
+    }
+
     private static bool IsAfterBreak(string path) => path.EndsWith(AfterBreak, StringComparison.Ordinal);
 
     private IEnumerable<string> Files() => folder.Files.Entries(folder.Path).Where(path => Name().IsMatch(Path.GetFileName(path)));
 
-    [GeneratedRegex(@"\Asnapshot-[0-9]{8}T[0-9]{6}Z(-after-break)?\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"\Asnapshot-[0-9]{8}T[0-9]{6}Z(-after-break|-before-upgrade)?\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Name();
 }

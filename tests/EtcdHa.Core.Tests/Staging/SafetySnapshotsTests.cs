@@ -22,6 +22,24 @@ public sealed class SafetySnapshotsTests
     }
 
     [Fact]
+    public void The_first_snapshot_of_the_last_upgrade_is_kept_in_addition()
+    {
+        using var files = new TemporaryFolder();
+        SafetySnapshots snapshots = new StagingFolder(files["staging"]).Snapshots;
+        string[] paths = [.. Enumerable.Range(0, 6).Select(day => snapshots.Prepare(DateTimeOffset.UnixEpoch.AddDays(day)))];
+        foreach (string path in paths)
+        {
+            File.WriteAllText(path, "secrets");
+        }
+
+        string[] marked = [.. paths[..2].Select(SafetySnapshots.MarkBeforeUpgrade)];
+
+        snapshots.Prune(paths[5]);
+
+        Assert.Equal([paths[5], paths[4], paths[3], marked[1]], snapshots.List());
+    }
+
+    [Fact]
     public void Snapshots_from_after_a_break_are_pruned_before_an_older_one()
     {
         using var files = new TemporaryFolder();

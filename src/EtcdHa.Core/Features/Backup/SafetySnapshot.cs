@@ -18,9 +18,10 @@ internal static class SafetySnapshot
     /// <summary>Saves and verifies a snapshot.</summary>
     /// <param name="without">A member that must not be the source; null to allow any member.</param>
     /// <param name="keep">The path of an earlier snapshot that must not be deleted to make room.</param>
+    /// <param name="startsUpgrade">Whether this is the first snapshot of an upgrade.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
     public static async Task<EtcdSnapshot> SaveAsync(
-        ClusterContext context, EtcdMember? without, CancellationToken cancellationToken, string? keep = null)
+        ClusterContext context, EtcdMember? without, CancellationToken cancellationToken, string? keep = null, bool startsUpgrade = false)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(context.Topology, cancellationToken);
         EtcdMember source = rows.Where(r => r.Member!.Name != without?.Name).MaxBy(r => (r.HasQuorum == true, r.IsLeader == true))!.Member!;
@@ -40,6 +41,10 @@ internal static class SafetySnapshot
         if (isAfterBreak)
         {
             path = SafetySnapshots.MarkAfterBreak(path);
+        }
+        else if (startsUpgrade)
+        {
+            path = SafetySnapshots.MarkBeforeUpgrade(path);
         }
 
         context.Events.Verbose($"Saved a snapshot of {source} as {path}.");

@@ -70,6 +70,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return [.. Running(view).Where(m => m.Version != version).Select(m => m.Member)];
     }
 
+    public static bool RunsOneVersion(ClusterView view) => Running(view).DistinctBy(m => m.Version).Count() == 1;
+
     /// <summary>Lists which members run which etcd version, such as <c>infra0, infra1: 3.5.32; infra2: 3.6.11</c>.</summary>
     public static string Versions(ClusterView view) => string.Join("; ", Running(view).GroupBy(m => m.Version).OrderBy(g => g.Key)
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));

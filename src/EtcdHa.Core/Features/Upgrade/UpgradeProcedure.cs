@@ -162,9 +162,12 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
             [.. state.MembersOf(hop).Where(m => known?.Steps.Any(s => s.Member?.Name == m.Name && s.RestartsEtcd) != false)];
+
+        // A resumed upgrade, and a rollback, start with members on different versions.
+        bool startsUpgrade = hop == upgrade.Hops[0] && ClusterUpgrade.RunsOneVersion(state.View);
         return
         [
-            SafetySnapshot.Phase($"snapshot/{name}", Context, token => SafetySnapshot.SaveAsync(Context, null, token))
+            SafetySnapshot.Phase($"snapshot/{name}", Context, token => SafetySnapshot.SaveAsync(Context, null, token, null, startsUpgrade))
                 .When(restarted.Length > 0),
             new Phase("enable-downgrade", $"Enable the downgrade, so that etcd converts its data for version {version.ToString(2)}")
             {
