@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
@@ -53,11 +54,26 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     ];
 
     /// <summary>The message about the Kubernetes components that the operator still has to restart.</summary>
-    public Message Advice => "etcd was restored. "
-        + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
-            : HasFailed ? "No API server has been restarted successfully. "
-            : "No API server was restarted. Restart all API servers now. ")
-        + Controllers.Advice;
+    public Message Advice
+    {
+        get
+        {
+            if (_restarted.Count > 0)
+            {
+                return $"etcd was restored. The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
+                    + Controllers.Advice;
+            }
+
+            if (HasFailed)
+            {
+                return "etcd was restored. No API server has been restarted successfully. " + Controllers.Advice;
+            }
+
+            return "etcd was restored. No API server was restarted. "
+                + ShellSteps.Step("Restart all API servers now. On each control plane host, run:", "kill $(pidof kube-apiserver)")
+                + Controllers.Advice;
+        }
+    }
 
     /// <summary>Whether an API server could not be inspected or restarted.</summary>
     public bool HasFailed => _failures.Count > 0;
