@@ -23,6 +23,7 @@ internal sealed class CauseReader(ClusterFacts facts, ClusterHosts hosts, TimePr
         var search = new CauseSearch(facts.Topology, hosts, clock)
         {
             Joining = [.. suspects.Where(member => facts.View.Find(member) is { HasStarted: false } or { IsLearner: true })],
+            DataMinors = facts.OwnHosts.ToDictionary(host => host.Member, host => host.DataMinor),
         };
         FoundCauses found = await search.RunAsync(suspects, [.. own.Except(suspects)], cancellationToken);
         return found with

@@ -55,6 +55,7 @@ internal sealed class HostFactsReader(EtcdTopology topology, ClusterHosts hosts,
                 string path = HostDatabase.PathOf(topology);
                 host = host with { Position = await HostDatabase.PositionAsync(hosts, member, path, cancellationToken) };
                 host = host with { StoredMembers = await HostDatabase.MembersAsync(hosts, member, path, cancellationToken) };
+                host = host with { DataMinor = await HostDatabase.MinorAsync(hosts, member, path, cancellationToken) };
                 host = host with { UsedBytes = await HostDatabase.SizeAsync(hosts, member, path, cancellationToken) };
             }
 

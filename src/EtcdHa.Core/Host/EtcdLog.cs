@@ -79,6 +79,18 @@ internal static partial class EtcdLog
         return (flag, TerminalText.Line(error).TrimEnd('.'));
     }
 
+    /// <summary>Returns the minor version of data that etcd has refused as too new; null if it has not.</summary>
+    public static int? RefusedDataMinor(IEnumerable<LogLine> lines)
+    {
+        Match? refusal = lines.Where(line => line.Level == EtcdLogLevel.Fatal).Select(line => NewerData().Match(line.Text + line.Details))
+            .LastOrDefault(match => match.Success);
+        return refusal is null ? null : int.Parse(refusal.Groups["minor"].Value, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Whether etcd has been asked to stop, rather than having failed (pkg/osutil/interrupt_unix.go).</summary>
+    public static bool IsStopSignal(LogLine line)
+        => line.Text is "received signal; shutting down" or "received terminated signal, shutting down...";
+
     public static HostQuery<bool> DamageQuery(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
@@ -104,7 +116,7 @@ internal static partial class EtcdLog
     /// <inheritdoc cref="LastErrors(IEnumerable{string}, bool)"/>
     public static string LastErrors(IEnumerable<LogLine> lines, bool isRunning)
     {
-        LogLine[] messages = [.. lines.Where(l => l.Text.Length > 0)];
+        LogLine[] messages = [.. WithoutShutdownErrors(lines).Where(l => l.Text.Length > 0)];
         if (isRunning)
         {
             messages = messages[(Array.FindLastIndex(messages, l => l.Text.StartsWith(Ready, StringComparison.Ordinal)) + 1)..];
@@ -146,6 +158,36 @@ internal static partial class EtcdLog
     public static bool ReportsRemoval(string errors) => errors.Contains(Removed, StringComparison.Ordinal);
 
     public static IEnumerable<LogLine> Parse(IEnumerable<string> lines) => ContainerLines.Join(lines).Select(LogLine.Parse);
+
+    // After a stop signal, etcd 3.6 logs the closing of each listener as an error. The lines may go on with the next start.
+    private static IEnumerable<LogLine> WithoutShutdownErrors(IEnumerable<LogLine> lines)
+    {
+        bool isStopping = false;
+        foreach (LogLine line in lines)
+        {
+            if (IsStopSignal(line))
+            {
+                isStopping = true;
+            }
+            else if (FirstLine().IsMatch(line.Text))
+            {
+                isStopping = false;
+            }
+
+            if (!isStopping || line.Level != EtcdLogLevel.Error)
+            {
+                yield return line;
+            }
+        }
+    }
+
+    // What etcd logs when it starts: since 3.5, and before.
+    [GeneratedRegex("^(Running:|etcd Version:)")]
+    private static partial Regex FirstLine();
+
+    // Source: mustDetectDowngrade in etcdserver. The second form is that of the JSON log.
+    [GeneratedRegex(@"is lower than determined cluster version(: |.* determined-cluster-version=)3\.(?<minor>[0-9]{1,3})")]
+    private static partial Regex NewerData();
 
     // Matches the error for flags that can be parsed but are invalid together (etcdmain/etcd.go).
     [GeneratedRegex("^(failed to verify|error verifying) flags")]

@@ -141,6 +141,9 @@ public enum EtcdFindingId
     /// <summary>The kubelet cannot pull the etcd image or the sandbox image.</summary>
     ImageNotPulled,
 
+    /// <summary>etcd does not start, because a newer minor version has written its data, as after a rollback of the image.</summary>
+    EtcdOlderThanData,
+
     /// <summary>The kubelet keeps stopping etcd, for example because a probe fails.</summary>
     EtcdStoppedByKubelet,
 

@@ -112,5 +112,33 @@ public sealed class EtcdLogTests
     public void A_rejected_flag_is_found_before_the_usage_text(string line, string flag)
         => Assert.Equal(flag, EtcdLog.RejectedFlag([line, "Usage:", "  etcd [flags]"])?.Flag);
 
+    [Fact]
+    public void The_errors_of_a_clean_stop_are_ignored_but_not_those_of_the_next_start()
+    {
+        string[] stop =
+        [
+            """{"level":"info","msg":"received signal; shutting down","signal":"terminated"}""",
+            """{"level":"error","msg":"setting up serving from embedded etcd failed.","error":"use of closed network connection"}""",
+            """{"level":"info","msg":"closed etcd server"}""",
+        ];
+        string[] start = ["""{"level":"info","msg":"Running: ","args":["etcd"]}""", """{"level":"error","msg":"cannot open"}"""];
+
+        Assert.Equal("closed etcd server", Of(stop));
+        Assert.Equal("cannot open", Of([.. stop, .. start]));
+    }
+
+    [Theory]
+    [InlineData(
+        "2026-11-26 15:14:43.123456 C | etcdserver/membership: cluster cannot be downgraded (current version: 3.4.23 is lower than "
+            + "determined cluster version: 3.5).",
+        5)]
+    [InlineData(
+        """{"level":"fatal","msg":"invalid downgrade; server version is lower than determined cluster version","""
+            + """ "current-server-version":"3.5.30","determined-cluster-version":"3.6.0"}""",
+        6)]
+    [InlineData("""{"level":"warn","msg":"slow request","key":"is lower than determined cluster version: 3.9"}""", null)]
+    public void The_version_of_data_that_is_too_new_is_read_from_the_fatal_error(string line, int? minor)
+        => Assert.Equal(minor, EtcdLog.RefusedDataMinor(EtcdLog.Parse([line])));
+
     private static string Of(params string[] lines) => EtcdLog.LastErrors(lines, isRunning: false);
 }

@@ -43,6 +43,9 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
     /// <summary>Whether the runtime has <see cref="AwaitedImage"/>; null if unknown.</summary>
     public bool? HasImage { get; set; }
 
+    /// <summary>The minor version that the member's database needs; null if it was not read.</summary>
+    public int? DataMinor { get; init; }
+
     public HostAnswer Answer => answer;
 
     public ClockSample? Clock => clock;
@@ -83,7 +86,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             .. ((HostCause?[])[OfAddress(), OfDisk(), OfDataAccess(), OfRuntime(), OfDriver(), OfSwap(), OfPort()]).OfType<HostCause>(),
         ];
         return found.Any(cause => cause.Stops.Count > 0)
-            || (OfKubelet() ?? OfManifest() ?? OfImage() ?? OfMemory() ?? OfPod() ?? OfSlowPull()) is not { } last
+            || (OfKubelet() ?? OfVersion() ?? OfManifest() ?? OfImage() ?? OfMemory() ?? OfPod() ?? OfSlowPull()) is not { } last
             ? found
             : [last, .. found];
     }
@@ -178,6 +181,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         {
             EtcdFindingId.OutOfMemory => Symptoms.OutOfMemory,
             PodNotStarted => Symptoms.LastPodLine,
+            ManifestInvalid when Symptoms.RejectedFlag is { Flag: "" } => Symptoms.LastLine,
             ImageNotPulled when HasImage != false => Symptoms.LastPodLine,
             _ => null,
         },
@@ -315,8 +319,8 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
                 Effect.CorrectsSettings, RemedyForAddress(foreign.Host)));
         }
 
-        // The log may be from before the manifest was corrected.
-        return Symptoms.RejectedFlag is ({ Length: > 0 } flag, var error) && manifest.Contains(flag, StringComparison.Ordinal)
+        // The log may be from before the manifest was corrected. For flags that conflict, the flag is empty.
+        return Symptoms.RejectedFlag is (var flag, var error) && manifest.Contains(flag, StringComparison.Ordinal)
             ? Stopping(new(
                 ManifestInvalid, Member, $"etcd rejects a flag: {error}",
                 Effect.CorrectsSettings, $"Correct or remove that flag in {Settings}."))
@@ -367,6 +371,23 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             Effect.MayStartPod,
             $"If the name of the image is wrong, correct it in {(NamesImage(error) ? Settings : "the runtime's configuration")}. "
                 + PullRemedy()));
+    }
+
+    private HostCause? OfVersion()
+    {
+        // An older etcd can fail on a newer flag before it opens the data. Without the two versions, only the log can show this cause.
+        Version? own = Symptoms.Etcd.ManifestVersion;
+        int? needed = DataMinor > own?.Minor ? DataMinor : EtcdLog.RefusedDataMinor(Symptoms.Log);
+        if (!IsDown || needed is not { } minor || own?.Minor >= minor)
+        {
+            return null;
+        }
+
+        string remedy = subject.Kind.HasStaticPod
+            ? $"Put the etcd 3.{minor} image back in {Settings}."
+            : $"Install etcd 3.{minor} on {Member} again, and start it.";
+        string evidence = $"etcd {own?.ToString() ?? "on this host"} is older than its data, which etcd 3.{minor} has written";
+        return Stopping(new(EtcdOlderThanData, Member, evidence, $"{remedy} The data needs no restore.", []));
     }
 
     private HostCause? OfSlowPull()

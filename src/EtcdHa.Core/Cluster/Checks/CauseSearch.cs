@@ -25,6 +25,9 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     /// <summary>The members that have been added, but do not vote yet. The others' firewalls may not know their addresses.</summary>
     public IReadOnlyList<EtcdMember> Joining { get; init; } = [];
 
+    /// <summary>The minor versions that the members' databases need, if the caller has read them.</summary>
+    public IReadOnlyDictionary<EtcdMember, int?> DataMinors { get; init; } = new Dictionary<EtcdMember, int?>();
+
     /// <param name="suspects">The members that are not healthy.</param>
     /// <param name="others">The other members whose hosts are known to answer.</param>
     public async Task<FoundCauses> RunAsync(
@@ -80,7 +83,10 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
             HostQuery[] zone = suspects.Count > 0 ? [HostFirewall.ZoneQuery(member)] : [];
             HostAnswer answer = await session.QueryAsync(
                 [.. zone, .. CauseChecks.Queries(subject, isSuspect)], cancellationToken, mayFail: true);
-            var host = new CauseChecks(subject, isSuspect, answer, ClockSample.Of(sent, clock.GetUtcNow(), answer.Values("clock")));
+            var host = new CauseChecks(subject, isSuspect, answer, ClockSample.Of(sent, clock.GetUtcNow(), answer.Values("clock")))
+            {
+                DataMinor = DataMinors.GetValueOrDefault(member),
+            };
 
             // Throws here if the answer is unreadable.
             host.Causes();

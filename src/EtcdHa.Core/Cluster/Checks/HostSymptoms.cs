@@ -59,9 +59,8 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
     /// <summary>The messages that explain why etcd has exited or is failing; empty if there are none.</summary>
     public string LastErrors => EtcdLog.LastErrors(Log, IsRunning);
 
-    /// <summary>Whether etcd has been asked to stop, rather than having failed (pkg/osutil/interrupt_unix.go).</summary>
-    public bool WasTerminated
-        => Log.Any(line => line.Text is "received signal; shutting down" or "received terminated signal, shutting down...");
+    /// <inheritdoc cref="EtcdLog.IsStopSignal"/>
+    public bool WasTerminated => Log.Any(EtcdLog.IsStopSignal);
 
     /// <summary>Why the kubelet could not start etcd's pod, oldest first.</summary>
     public IEnumerable<string> PodErrors => KubeletJournal.PodErrors(KubeletLog.Where(line => EtcdPodName().IsMatch(line)));

@@ -128,6 +128,9 @@ internal sealed partial record HostFacts(
     /// <summary>The bytes that count toward the quota. Read only for an unhealthy member or a survivor; null if unknown.</summary>
     public long? UsedBytes { get; init; }
 
+    /// <summary>The oldest minor version of etcd that can run the data. Read like <see cref="UsedBytes"/>; null if unknown.</summary>
+    public int? DataMinor { get; init; }
+
     /// <summary>The member list in the database; null if it is unreadable. Read for a healthy member only if others dispute it.</summary>
     public StoredMembers? StoredMembers { get; init; }
 

@@ -115,7 +115,9 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         EtcdSnapshot? snapshot = SnapshotIn(facts);
         HostFacts[] pending = Pending(facts);
         long? size = snapshot?.DatabaseSize ?? (pending.Contains(survivor) ? UsedBytes(facts, survivor!) : null);
+        int? minor = EtcdImage.MinorOf(snapshot?.StorageVersion ?? snapshot?.ClusterVersion) ?? survivor?.DataMinor;
         return VersionRefusal(facts.Topology, snapshot)
+            ?? pending.Select(host => DowngradeRefusal(facts.Topology, host, minor)).FirstOrDefault(refusal => refusal is not null)
             ?? pending.Select(host => HostRefusal(facts.Topology, host, size ?? 0)).FirstOrDefault(refusal => refusal is not null);
     }
 
@@ -157,6 +159,16 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         int? minor = EtcdImage.MinorOf(snapshot?.StorageVersion ?? snapshot?.ClusterVersion);
         return minor > version?.Minor
             ? new(EtcdError.SnapshotVersionTooNew, snapshot!.Path, $"3.{minor}", version) { Subject = snapshot }
+            : null;
+    }
+
+    // A stacked node keeps the image in its manifest.
+    private static EtcdHaException? DowngradeRefusal(EtcdTopology topology, HostFacts host, int? dataMinor)
+    {
+        Version? kept = topology.ManagedBy == EtcdManager.Kubeadm ? host.Etcd.ManifestVersion : null;
+        Version? version = kept ?? EtcdImage.VersionIn(EtcdImage.For(topology));
+        return dataMinor > version?.Minor
+            ? new EtcdClusterException(EtcdError.RestoreWouldDowngrade, host.Member, version, $"3.{dataMinor}") { Subject = host.Member }
             : null;
     }
 

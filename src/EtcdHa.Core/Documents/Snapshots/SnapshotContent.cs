@@ -84,6 +84,20 @@ internal sealed class SnapshotContent
         return new(content._members, content._removed);
     }
 
+    /// <summary>Reads only the etcd version that the data needs; null if the database has none.</summary>
+    /// <exception cref="SnapshotDamageException">One of its pages is damaged.</exception>
+    public static string? ReadVersion(Stream file, CancellationToken cancellationToken)
+    {
+        var database = new BoltDatabase(file, cancellationToken);
+        var content = new SnapshotContent(new() { Path = "", Length = file.Length, Sha256 = "" });
+        foreach (BoltDatabase.Bucket bucket in BucketsOf(database).Where(b => b.Name is "cluster" or "meta"))
+        {
+            database.Read(bucket, (key, value) => content.Add(bucket.Name, key, value));
+        }
+
+        return content._snapshot.StorageVersion ?? content._snapshot.ClusterVersion;
+    }
+
     /// <summary>Decodes the records of one bucket other than <c>key</c>.</summary>
     /// <exception cref="SnapshotDamageException">A record is malformed.</exception>
     public static EtcdSnapshot Decode(string bucket, IEnumerable<(byte[] Key, byte[] Value)> records)

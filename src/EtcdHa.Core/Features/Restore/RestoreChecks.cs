@@ -87,6 +87,7 @@ internal sealed class RestoreChecks(ClusterContext context, RestoreRequest reque
         {
             Restore = state.RecordOf(member),
             UsedBytes = member == state.Source.Survivor ? state.DatabaseSize : null,
+            DataMinor = member == state.Source.Survivor ? state.SurvivorMinor : null,
             Etcd = state.Hosts[member.Name].Etcd with { Manifest = state.Manifests.GetValueOrDefault(member.Name)?.Text, Stopped = null },
         };
     }

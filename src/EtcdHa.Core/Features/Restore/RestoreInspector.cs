@@ -241,6 +241,7 @@ internal sealed class RestoreInspector(ClusterContext context, RestoreRequest re
         return state with
         {
             DatabaseSize = await HostDatabase.SizeAsync(context.Hosts, survivor, path, cancellationToken) ?? 0,
+            SurvivorMinor = await HostDatabase.MinorAsync(context.Hosts, survivor, path, cancellationToken),
             SurvivorVoters =
                 (await HostDatabase.MembersAsync(context.Hosts, survivor, path, cancellationToken))?.Current.Count(m => !m.IsLearner) ?? 0,
         };

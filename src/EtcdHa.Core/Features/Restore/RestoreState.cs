@@ -20,6 +20,9 @@ internal sealed record RestoreState(
     /// <summary>The size of the database to restore, in bytes; 0 if it is unknown.</summary>
     public long DatabaseSize { get; init; }
 
+    /// <summary>The minor version of etcd that the survivor's data needs; null if it is unknown.</summary>
+    public int? SurvivorMinor { get; init; }
+
     /// <summary>The highest revision in the members' data, the records and the backups; 0 if none is known.</summary>
     public long NewestKnownRevision { get; init; }
 

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
@@ -25,6 +26,12 @@ internal static class HostDatabase
     public static Task<StoredMembers?> MembersAsync(
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
         => ReadAsync(hosts, member, path, file => SnapshotContent.ReadMembers(file, cancellationToken), cancellationToken);
+
+    /// <summary>Reads the oldest minor version of etcd that can run the data.</summary>
+    /// <inheritdoc cref="PositionAsync" path="/returns"/>
+    public static async Task<int?> MinorAsync(ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
+        => EtcdImage.MinorOf(
+            await ReadAsync(hosts, member, path, file => SnapshotContent.ReadVersion(file, cancellationToken), cancellationToken));
 
     /// <summary>Reads the size that counts toward the quota, in bytes. The file is larger, because bbolt allocates space ahead.</summary>
     /// <inheritdoc cref="PositionAsync" path="/returns"/>

@@ -1,0 +1,40 @@
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using EtcdHa.Core.Tests.Features.Status;
+
+namespace EtcdHa.Core.Tests.Cluster.Safety;
+
+public sealed class RestoreDowngradeTests
+{
+    private static readonly ModelHost Exited = ModelHost.Healthy with { Pod = Pod.Exited };
+
+    [Theory]
+    [InlineData(5, null)]
+    [InlineData(6, "RestoreWouldDowngrade")]
+    public void A_survivor_is_not_restored_with_an_etcd_that_is_older_than_its_data(int dataMinor, string? error)
+    {
+        ClusterFacts facts = Casebook.External(Exited).WithHosts(host => host with { DataMinor = dataMinor });
+
+        Assert.Equal(error, new RestoreRequest(facts.Topology.Members) { Survivor = "infra0" }.DataRefusal(facts)?.ErrorId);
+    }
+
+    [Fact]
+    public void A_snapshot_is_not_restored_on_a_stacked_node_whose_manifest_has_an_older_image()
+    {
+        ClusterFacts facts = Casebook.Stacked(Exited)
+            .WithHosts(host => host with { Etcd = FactEdits.WithManifest(host.Etcd, "3.5.16-0", "3.4.23-0") });
+        EtcdSnapshot snapshot = facts.Snapshots[0].Content with { ClusterVersion = "3.5.0" };
+        var request = new RestoreRequest(facts.Topology.Members) { SnapshotPath = snapshot.Path };
+
+        Assert.Equal("RestoreWouldDowngrade", request.DataRefusal(facts with { Snapshots = [new(snapshot)] })?.ErrorId);
+    }
+
+    [Fact]
+    public void The_version_of_the_data_is_read_from_a_database()
+    {
+        using FileStream database = File.OpenRead(Golden.PathOf("snapshots/3.6.14/snapshot.db"));
+
+        Assert.Equal("3.6.0", SnapshotContent.ReadVersion(database, TestContext.Current.CancellationToken));
+    }
+}
