@@ -36,6 +36,7 @@
 - href: ../ssh.md
 - name: Reference
 - href: ../topology.md
+- href: ../findings.md
 - href: ../errors.md
 - href: ../platforms.md
 - href: ../speed.md

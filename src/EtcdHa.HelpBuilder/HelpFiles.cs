@@ -4,9 +4,9 @@ using System.Management.Automation.Runspaces;
 namespace EtcdHa.HelpBuilder;
 
 /// <summary>
-/// Generates the module's help: <c>en-US/</c>, <c>docs/cmdlets/</c>, and the reference pages for errors and the topology. The sources are
-/// the built cmdlets and their XML comments, the pages in <c>docs/</c>, Errors.resx and the topology's JSON schema. The other classes of
-/// this project read those sources, or write one kind of page.
+/// Generates the module's help: <c>en-US/</c>, <c>docs/cmdlets/</c>, and the reference pages for errors, findings and the topology. The
+/// sources are the built cmdlets and their XML comments, the pages in <c>docs/</c>, Errors.resx, Runbooks.cs and the topology's JSON
+/// schema. The other classes of this project read those sources, or write one kind of page.
 /// </summary>
 internal static class HelpFiles
 {
@@ -21,6 +21,7 @@ internal static class HelpFiles
         DocPage[] references =
         [
             ErrorPage.Write(Path.Combine(root, "src/EtcdHa.Model/Errors/Errors.resx")),
+            FindingPage.Write(Path.Combine(root, "src/EtcdHa.Core/Cluster/Diagnosis/Runbooks.cs"), texts, DocSet.Load(root)),
             TopologyPage.Write(Path.Combine(root, "src/EtcdHa.Core/Configuration/Topology/etcd-topology.schema.json")),
         ];
         var docs = DocSet.Load(root, references);

@@ -19,6 +19,14 @@ internal sealed partial class XmlComments
 
     public XElement? Of(PropertyInfo property) => _members.GetValueOrDefault($"P:{property.DeclaringType!.FullName}.{property.Name}");
 
+    /// <summary>Returns the names and the summaries of an enum's values, sorted by name.</summary>
+    public IEnumerable<(string Name, string Summary)> FieldsOf(string typeName)
+    {
+        string prefix = $"F:{typeName}.";
+        return _members.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal)).Order(StringComparer.OrdinalIgnoreCase)
+            .Select(key => (key[prefix.Length..], Summary(_members[key])));
+    }
+
     /// <summary>Returns the summary as one paragraph; empty if there is none.</summary>
     public static string Summary(XElement? member) => Paragraph(member?.Element("summary"));
 
