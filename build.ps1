@@ -18,6 +18,7 @@ CI        Runs Test, the integration tests, a cluster on real Kubernetes, four k
 Soak      Runs all other tests. Needs the lab.
           The test tasks build first, write logs and junit.xml to output/test-results, and end with "N passed, N failed, N skipped".
 Approve   Updates the approved texts, the golden files and the recorded output of the runbooks. Review the diff afterwards.
+          -Part casebook updates only the statuses of the casebook, and needs no lab.
 Package   Creates the module folder output/EtcdHa/<version>, and output/EtcdHa.<version>.nupkg for Install-PSResource.
 Docs      Builds the documentation site in output/site. Fails if a link is broken.
 Format    Checks the code style and runs the analyzers. Changes nothing.
@@ -169,10 +170,11 @@ function Invoke-Part {
     param([hashtable[]] $Selected)
     $needs = @($Selected.Needs | Select-Object -Unique)
     $labs = @(if ('lab' -in $needs -and -not $obstacle) { 1..($Task -eq 'Test' ? 1 : 2) | ForEach-Object { "etcdha-test$_" } })
+    $project = if ($Selected.Count -eq 1 -and -not $Coverage) { $Selected[0].Project }
     $isInstrumented = $false
     try {
         Invoke-Step @(
-            New-BuildStep -Analyze:('analyzers' -in $needs)
+            New-BuildStep ($project ?? 'EtcdHa.sln') -Analyze:('analyzers' -in $needs)
             $labs | ForEach-Object { New-LabStep $_ -HostCount 5 }
             $needs | ForEach-Object { New-DownloadStep $_ }
         )
@@ -180,7 +182,7 @@ function Invoke-Part {
             $isInstrumented = $true
             Invoke-Coverlet instrument
         }
-        if ($Task -ne 'Unit') { New-Package }
+        if ($Task -ne 'Unit' -and -not $project) { New-Package }
         $prefixes = @($labs | ForEach-Object { @{ Prefix = (Get-Lab $_) + 'exec' } })
         Invoke-Job ($Selected | ForEach-Object { & $_.Jobs }) $results -Lab $prefixes
         if ($Coverage) {

@@ -1,5 +1,6 @@
 # The contents of the test tasks. build.ps1 dot-sources this file, after it has set $obstacle: why the lab cannot start, if it cannot.
 # A task has parts, which -Part selects. A part lists what it needs, and creates its jobs after the build. See Invoke-Job in TestRunner.psm1.
+# A part with a Project needs neither the other projects nor the package.
 
 # Each xUnit test project is an executable.
 $core, $cmdlets, $inLab = 'EtcdHa.Core.Tests', 'EtcdHa.Tests', 'Lab/EtcdHa.Lab.Tests'
@@ -166,6 +167,7 @@ $tiers = @{
     Soak    = [ordered] @{}
 
     Approve = [ordered] @{
+        casebook = @{ Project = "tests/$core"; Jobs = { New-XunitJob casebook $core '-class', '*.CasebookTests' } }
         messages = @{ Needs = 'lab', 'tools'; Jobs = { New-IntegrationJob messages '-trait-', 'tier=soak'; & $slowIntegration } }
         kubeadm  = @{ Needs = 'tools'; Jobs = { New-XunitJob kubeadm $core '-class', '*.RealKubeadmTests' } }
         runbooks = @{ Needs = 'lab', 'tools', 'real', 's3'; Jobs = { New-SoakJob runbooks } }

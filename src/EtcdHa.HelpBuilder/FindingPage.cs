@@ -23,6 +23,8 @@ internal static partial class FindingPage
         (Get-EtcdCluster ./etcd.yaml).Findings | Where-Object Id -eq MemberDown
         ```
 
+        ## Findings
+
         """;
 
     /// <param name="tableFile">The path of Runbooks.cs. The module loads that class privately, so its source is read instead.</param>
@@ -35,7 +37,7 @@ internal static partial class FindingPage
         foreach ((string id, string meaning) in comments.FieldsOf("EtcdHa.EtcdFindingId"))
         {
             Match row = rows.GetValueOrDefault(id) ?? throw new InvalidOperationException($"{tableFile} has no row for {id}.");
-            page.Append("\n## ").Append(id).Append("\n\n").Append(DocPage.Escape(meaning)).Append("\n\n");
+            page.Append("\n### ").Append(id).Append("\n\n").Append(DocPage.Escape(meaning)).Append("\n\n");
             page.Append(RunbookOf(row, docs)).Append('\n');
         }
 

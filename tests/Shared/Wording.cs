@@ -50,12 +50,7 @@ internal static partial class Wording
         {
             int call = ++Calls.GetOrCreateValue(test).Value;
             string key = call == 1 ? name : $"{name} #{call:00}";
-            if (!Files.TryGetValue(path, out SortedDictionary<string, string>? entries))
-            {
-                entries = Read(path);
-                Files[path] = entries;
-            }
-
+            SortedDictionary<string, string> entries = EntriesOf(path);
             if (Approval.IsUpdating)
             {
                 // Drop the entries of deleted methods, and of calls that this test may no longer make.
@@ -71,8 +66,7 @@ internal static partial class Wording
                 }
 
                 entries[key] = actual;
-                Directory.CreateDirectory(Folder);
-                File.WriteAllText(path, string.Join('\n', entries.Select(entry => $"{entry.Key}\n{entry.Value}")));
+                Write(path, entries);
             }
 
             string approved = entries.GetValueOrDefault(key, Indent + "<no entry>\n");
@@ -81,6 +75,49 @@ internal static partial class Wording
                 Assert.Fail($"The text differs from '{key}' in {path}.\nApproved:\n{approved}Actual:\n{actual}{Approval.Advice}");
             }
         }
+    }
+
+    /// <summary>Fails if a theory of the current class has an entry for other arguments. An approval deletes such entries.</summary>
+    /// <param name="method">A theory with one parameter.</param>
+    /// <param name="arguments">All its arguments.</param>
+    public static void RequireNoOtherEntries(string method, IEnumerable<object> arguments)
+    {
+        string path = Path.Combine(Folder, ((IXunitTest)TestContext.Current.Test!).TestCase.TestClass.Class.Name + ".txt");
+        IEnumerable<string> used = arguments.Select(argument => $"{method}({Format(argument)})");
+        lock (Gate)
+        {
+            SortedDictionary<string, string> entries = EntriesOf(path);
+            string[] unused = [.. entries.Keys.Where(key => key.StartsWith(method + "(", StringComparison.Ordinal)).Except(used)];
+            if (!Approval.IsUpdating)
+            {
+                Assert.True(unused.Length == 0, $"No test uses these entries in {path}:\n{string.Join('\n', unused)}\n{Approval.Advice}");
+                return;
+            }
+
+            foreach (string key in unused)
+            {
+                entries.Remove(key);
+            }
+
+            Write(path, entries);
+        }
+    }
+
+    private static SortedDictionary<string, string> EntriesOf(string path)
+    {
+        if (!Files.TryGetValue(path, out SortedDictionary<string, string>? entries))
+        {
+            entries = Read(path);
+            Files[path] = entries;
+        }
+
+        return entries;
+    }
+
+    private static void Write(string path, SortedDictionary<string, string> entries)
+    {
+        Directory.CreateDirectory(Folder);
+        File.WriteAllText(path, string.Join('\n', entries.Select(entry => $"{entry.Key}\n{entry.Value}")));
     }
 
     private static SortedDictionary<string, string> Read(string path)

@@ -7,7 +7,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Kubelet;
-using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Managers.ShellSteps;
 using static EtcdHa.EtcdFindingId;
@@ -286,8 +285,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
 
         // systemd's own lines only repeat that the kubelet has exited, and earlier starts may have failed for another reason.
         string[] own = [.. Symptoms.KubeletLog.Where(line => line.Split(' ')[0] is not ("kubelet.service:" or "Started" or "Stopped"))];
-        string log = KubeletJournal.Excerpt(
-            own.LastOrDefault(line => LogLine.Parse(line).Level >= EtcdLogLevel.Error) ?? string.Join('\n', own));
+        string log = KubeletJournal.Excerpt(KubeletJournal.LastError(own) ?? string.Join('\n', own));
         return Stopping(new(
             KubeletDown, Member, $"the kubelet keeps exiting, so etcd is not started{(log.Length > 0 ? $": {log}" : "")}",
             Effect.MayStartPod, "Correct the kubelet's configuration. The following command lists its files.",

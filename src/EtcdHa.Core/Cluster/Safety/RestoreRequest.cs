@@ -163,12 +163,12 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     }
 
     // A stacked node keeps the image in its manifest.
-    private static EtcdHaException? DowngradeRefusal(EtcdTopology topology, HostFacts host, int? dataMinor)
+    private static EtcdClusterException? DowngradeRefusal(EtcdTopology topology, HostFacts host, int? dataMinor)
     {
         Version? kept = topology.ManagedBy == EtcdManager.Kubeadm ? host.Etcd.ManifestVersion : null;
         Version? version = kept ?? EtcdImage.VersionIn(EtcdImage.For(topology));
         return dataMinor > version?.Minor
-            ? new EtcdClusterException(EtcdError.RestoreWouldDowngrade, host.Member, version, $"3.{dataMinor}") { Subject = host.Member }
+            ? new(EtcdError.RestoreWouldDowngrade, host.Member, version, $"3.{dataMinor}") { Subject = host.Member }
             : null;
     }
 

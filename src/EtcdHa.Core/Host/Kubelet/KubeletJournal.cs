@@ -27,6 +27,20 @@ internal static partial class KubeletJournal
         return RemoteText.LastDistinct(lines.Select(l => l.Text), MaximumLines);
     }
 
+    /// <summary>Returns the last line that is an error; null if there is none.</summary>
+    public static string? LastError(string[] journal)
+    {
+        int last = Array.FindLastIndex(journal, line => LogLine.Parse(line).Level >= EtcdLogLevel.Error);
+        if (last < 0)
+        {
+            return null;
+        }
+
+        // klog starts a value that has several lines on the next line.
+        bool continues = journal[last].EndsWith("=<", StringComparison.Ordinal) && last + 1 < journal.Length;
+        return continues ? journal[last][..^1] + journal[last + 1].Trim() : journal[last];
+    }
+
     /// <summary>Returns the reasons that the kubelet has logged for pods that it could not start, oldest first.</summary>
     public static IEnumerable<string> PodErrors(IEnumerable<string> journal) =>
         from line in journal

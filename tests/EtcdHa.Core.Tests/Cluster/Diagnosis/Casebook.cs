@@ -1,15 +1,16 @@
-using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
-using static EtcdHa.EtcdFindingId;
 
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
-/// <summary>Named situations, as facts. To add one, add a line here, and run build.ps1 -Task Approve.</summary>
+/// <summary>
+/// Named situations, as facts. After you add, change or delete one, run <c>build.ps1 -Task Approve -Part casebook</c>. It needs no lab.
+/// <see cref="CauseCases"/> has the faults of a host.
+/// </summary>
 internal static class Casebook
 {
     public const string Panic = "panic: freepages: failed to get all reachable pages";
@@ -79,9 +80,6 @@ internal static class Casebook
         ["cause: read-only disk beside a dead host"] = () => External(Up, Dead, ReadOnly),
         ["cause: read-only disk of a single node"] = () => Stacked(ReadOnly),
         ["cause: read-only disk of a wiped member"] = () => External(Up, Up, ReadOnly with { Data = Data.Empty }),
-        ["cause: closed peer port on all hosts"] = ClosedPort,
-        ["cause: rejected peer certificates and no CA key"] = RejectedCertificates,
-        ["cause: every other kind at once"] = OtherCauses,
 
         ["disk: I/O error on one member"] = () => Unreadable(External(Exited, Up, Up), "/var/lib/etcd"),
         ["disk: I/O error on the only member"] = () => Unreadable(External(Exited), "/var/lib/etcd"),
@@ -182,7 +180,7 @@ internal static class Casebook
         ["upkeep: a host was edited"] = Edited,
         ["upkeep: the backups fail"] = FailingBackups,
         ["upkeep: authentication is enabled"] = () => Compared(EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Unknown),
-    }.Concat(KubernetesCases.All).Concat(SalvageCases.All).Concat(HazardCases.All).ToDictionary();
+    }.Concat(KubernetesCases.All).Concat(SalvageCases.All).Concat(CauseCases.All).Concat(HazardCases.All).ToDictionary();
 
     public static ClusterFacts External(params ModelHost[] hosts) => ModelFacts.Of(new(hosts));
 
@@ -274,42 +272,6 @@ internal static class Casebook
         Position = new(1_000_000_080, 40, 2),
         Records = [.. host.Records, new(ForkOf(facts), ModelFacts.Uid, 1_000_000_051)],
     });
-
-    private static ClusterFacts WithCauses(ClusterFacts facts, IEnumerable<HostCause> causes)
-        => facts with { Causes = new([.. causes.Select(cause => cause with { Stops = [cause.Member.Name] })], []) };
-
-    private static ClusterFacts WithoutLeader()
-    {
-        ClusterFacts facts = WithHealth(Healthy, row => row with { Healthy = false, HasQuorum = false, LeaderId = null });
-        IEnumerable<EtcdQuorumMember> members = facts.Quorum.Members
-            .Select(m => m with { IsLeader = false, ServingState = EtcdServingState.NotServing, Reason = "no leader" });
-        return facts.With(
-            facts.View with { Quorum = facts.Quorum with { Members = [.. members] }, Leader = null }) with
-        { Comparison = [] };
-    }
-
-    private static ClusterFacts ClosedPort() => WithCauses(
-        WithoutLeader(),
-        from member in Healthy.Topology.Members
-        let open = new HostFirewall(member.Address, "nftables", ["inet filter input"]).Open(member, [2380])
-        select new HostCause(
-            PortBlocked, member, "a firewall blocks connections from the other members to TCP 2380 (peer port)", Effect.ChangesHost,
-            open.Remedy, open.Commands));
-
-    private static ClusterFacts RejectedCertificates() => WithCauses(
-        Guessed(WithoutLeader()) with { Staged = Healthy.Staged with { HasCaKey = false } },
-        Healthy.Topology.Members.Skip(1).Select(member => new HostCause(
-            PeerCertificateRejected, member, "its peer certificate is rejected by infra0", Effect.ReplacesKeys, $"Issue a peer certificate for {member}.")));
-
-    // CauseChecks has the real texts.
-    private static ClusterFacts OtherCauses() => WithCauses(
-        External(Up, Up, Exited),
-        from id in (EtcdFindingId[])
-        [
-            KubeletDown, AddressMissing, PortInUse, RuntimeDown, CgroupDriverMismatch, SwapEnabled, ImageNotPulled, EtcdStoppedByKubelet,
-            ManifestInvalid, PodNotStarted, DuplicateManifest, DataOwnerWrong, OutOfMemory, ClockWrong,
-        ]
-        select new HostCause(id, Healthy.Topology.Members[2], $"the evidence of {id}", Effect.MayStartPod, $"The remedy for {id}."));
 
     private static ClusterFacts WithoutTrustedKey(ClusterFacts facts)
     {

@@ -8,7 +8,16 @@ namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 /// </summary>
 public sealed class CasebookTests
 {
+    private static readonly string[] Detailed =
+    [
+        "cause: read-only disk beside a dead host",
+        "copies: a new cluster and the snapshot of a lost one",
+        "disk: not mounted on three members",
+    ];
+
     public static TheoryData<string> Cases => [.. Casebook.Cases.Keys];
+
+    public static TheoryData<string> DetailedCases => [.. Detailed];
 
     [Theory]
     [MemberData(nameof(Cases))]
@@ -23,14 +32,19 @@ public sealed class CasebookTests
     }
 
     [Theory]
-    [InlineData("cause: read-only disk beside a dead host")]
-    [InlineData("copies: a new cluster and the snapshot of a lost one")]
-    [InlineData("disk: not mounted on three members")]
+    [MemberData(nameof(DetailedCases))]
     public void The_detailed_status_of(string name)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The approved statuses have Unix paths.");
 
         Wording.Approve(string.Join('\n', Lines(ClusterStatus.Of(Casebook.Cases[name]() with { Parts = FactParts.Detailed }))));
+    }
+
+    [Fact]
+    public void Every_approved_status_has_a_case()
+    {
+        Wording.RequireNoOtherEntries(nameof(The_status_of), Casebook.Cases.Keys);
+        Wording.RequireNoOtherEntries(nameof(The_detailed_status_of), Detailed);
     }
 
     [Theory]

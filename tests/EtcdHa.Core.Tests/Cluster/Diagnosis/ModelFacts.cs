@@ -36,6 +36,7 @@ internal static class ModelFacts
 
     private static readonly ConcurrentDictionary<(int, Data, bool), EtcdTopology> Topologies = new();
     private static readonly ConcurrentDictionary<(int, int, Data, Pod, Unfinished, Workstation, bool), HostFacts> Hosts = new();
+    private static readonly ConcurrentDictionary<EtcdMember, HostCause> ReadOnlyDisks = new();
 
     /// <param name="model">The true state.</param>
     /// <param name="change">Changes each host in a way that the model cannot express.</param>
@@ -119,13 +120,12 @@ internal static class ModelFacts
         });
     }
 
-    private static HostCause ReadOnlyDisk(EtcdMember member) => new(
-        EtcdFindingId.DiskReadOnly, member, "the file system of /var/lib/etcd is read-only",
-        Effect.ChangesHost, "If the disk is intact, mount it again.", new("sudo mount -o remount,rw /var/lib/etcd", Effect.ChangesHost),
-        new("sudo systemctl restart kubelet", Effect.MayStartPod))
+    private static HostCause ReadOnlyDisk(EtcdMember member) => ReadOnlyDisks.GetOrAdd(member, _ =>
     {
-        Stops = [member.Name],
-    };
+        EtcdTopology topology = TopologyOf(new([.. Members.Select(_ => ModelHost.Healthy)]), Data.Own);
+        CauseChecks checks = RecordedAnswers.Load("read-only-file-system").ChecksOf(topology, member, "10.0.0.8");
+        return checks.Causes().Single(cause => cause.Id == EtcdFindingId.DiskReadOnly);
+    });
 
     private static HostFacts WithTrouble(ModelHost model, bool hasBreak, HostFacts host)
     {

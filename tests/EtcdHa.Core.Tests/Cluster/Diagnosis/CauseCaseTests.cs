@@ -1,0 +1,66 @@
+using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Tests.Features.Status;
+
+namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
+
+public sealed class CauseCaseTests
+{
+    private const int RecordingAttempts = 20;
+
+    public static TheoryData<string> Recordings => [.. CauseCases.Recorded.Select(one => one.Recording)];
+
+    [Theory]
+    [MemberData(nameof(Recordings))]
+    public void The_search_finds_only_the_fault_that_the_hosts_had(string recording)
+    {
+        CauseCase one = CaseOf(recording);
+
+        FoundCauses found = RecordedAnswers.Load(recording).Replay(one.Cluster());
+
+        Assert.Equal([one.Cause], found.Causes.Select(cause => cause.Id).Distinct());
+    }
+
+    [Fact]
+    public void Without_the_database_the_log_shows_that_etcd_is_older_than_its_data()
+    {
+        CauseCase one = CaseOf("image-older-than-the-data");
+
+        FoundCauses found = RecordedAnswers.Load(one.Recording).Replay(one.Cluster().WithHosts(host => host with { DataMinor = null }));
+
+        Wording.Mentions(Assert.Single(found.Causes).Remedy, "3.5", "kubeadm");
+    }
+
+    [Fact]
+    public void An_error_of_the_kubelet_that_starts_on_its_second_line_is_quoted()
+    {
+        CauseCase one = CaseOf("crashing-kubelet");
+
+        FoundCauses found = RecordedAnswers.Load(one.Recording).Replay(one.Cluster());
+
+        Wording.Mentions(Assert.Single(found.Causes).Evidence, "/etc/kubernetes/kubelet-etcd.yaml");
+    }
+
+    /// <summary>tests/Lab/record-causes runs this after it has injected a fault. The fault may take a while to show.</summary>
+    [Fact(Explicit = true)]
+    public async Task Record()
+    {
+        CauseCase one = CaseOf(Environment.GetEnvironmentVariable("ETCDHA_RECORDING"));
+        IReadOnlyList<HostCause> causes = [];
+        for (int attempt = 0; attempt < RecordingAttempts; attempt++)
+        {
+            RecordedAnswers answers = await RecordedAnswers.RecordAsync(one.Cluster());
+            answers.Save(one.Recording);
+            causes = answers.Replay(one.Cluster()).Causes;
+            if (causes.Count > 0 && causes.All(cause => cause.Id == one.Cause))
+            {
+                return;
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), TestContext.Current.CancellationToken);
+        }
+
+        Assert.Fail($"Expected only {one.Cause}, but found: {string.Join("; ", causes.Select(cause => $"{cause.Id}: {cause.Evidence}"))}");
+    }
+
+    private static CauseCase CaseOf(string? recording) => CauseCases.Recorded.Single(one => one.Recording == recording);
+}
