@@ -61,6 +61,7 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
 
     private IEnumerable<string> Files() => folder.Files.Entries(folder.Path).Where(path => Name().IsMatch(Path.GetFileName(path)));
 
-    [GeneratedRegex(@"\Asnapshot-[0-9]{8}T[0-9]{6}Z(-after-break|-before-upgrade)?\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(
+        @"\Asnapshot-[0-9]{8}T[0-9]{6}Z(-after-break|-before-upgrade)?\.db(\.[0-9a-f]{32}\.part)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Name();
 }
