@@ -340,6 +340,7 @@ internal sealed class ClusterFactsReader(
             Topology = staged,
             TopologyPath = folder.TopologyPath,
             Record = folder.Record,
+            RestoreSource = folder.RestoreSource is { } source && File.Exists(source.Path) ? source : null,
             CaPath = folder.CaCertificatePath,
             CaKeyPath = folder.CaKeyPath,
             HasCaKey = File.Exists(folder.CaKeyPath),

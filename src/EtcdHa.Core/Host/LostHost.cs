@@ -12,8 +12,6 @@ namespace EtcdHa.Core.Host;
 /// <param name="ClusterId">The ID that the restore has replaced.</param>
 internal sealed record LostHost(string Address, int ClientPort, string ClusterId)
 {
-    public EtcdHa.Core.Cluster.Quorum.ServedData? Data { get; init; }
-
     private const string Path = "/var/lib/etcdha/lost-hosts";
     private const int MaxKept = 16;
 

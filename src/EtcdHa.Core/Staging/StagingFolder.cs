@@ -79,6 +79,12 @@ internal sealed class StagingFolder
 
     public string RecordPath => Join(Path, "revision.txt");
 
+    /// <summary>The snapshot of the last restore from this folder; null if there was none. The hosts record only its checksum.</summary>
+    public (string Sha256, string Path)? RestoreSource
+        => Files.ReadText(RestoreSourcePath)?.TrimEnd('\n').Split("  ", 2) is [var checksum, var path] ? (checksum, path) : null;
+
+    private string RestoreSourcePath => Join(Path, "restore-source.txt");
+
     private string DowngradePath => Join(Path, "downgrade.txt");
 
     /// <summary>Whether the folder has any certificate or key, of the CA or of a member. A new CA would not match them.</summary>
@@ -114,6 +120,8 @@ internal sealed class StagingFolder
     public string KubeadmConfigPath(EtcdMember member) => Join(MemberFolder(member), KubeadmConfigName);
 
     public string ManifestPath(EtcdMember member) => Join(MemberFolder(member), ManifestName);
+
+    public void RecordRestoreSource(string sha256, string path) => Files.WriteText(RestoreSourcePath, $"{sha256}  {path}\n");
 
     public PrivateKey NewKey(EtcdKeyAlgorithm algorithm) => Keys?.Take(algorithm) ?? PrivateKey.Generate(algorithm);
 

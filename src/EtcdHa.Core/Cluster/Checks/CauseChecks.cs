@@ -385,7 +385,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             ? $"Put the etcd 3.{minor} image back in {Settings}."
             : $"Install etcd 3.{minor} on {Member} again, and start it.";
         string evidence = $"etcd {own?.ToString() ?? "on this host"} is older than its data, which etcd 3.{minor} has written";
-        return Stopping(new(EtcdOlderThanData, Member, evidence, $"{remedy} The data needs no restore.", []));
+        return Stopping(new(EtcdOlderThanData, Member, evidence, Effect.CorrectsSettings, $"{remedy} The data needs no restore."));
     }
 
     private HostCause? OfSlowPull()

@@ -63,7 +63,11 @@ internal static class ClockCheck
         }
     }
 
-    private static string DescribeSkew(TimeSpan skew) => $"{Seconds(skew.Duration())} {(skew < TimeSpan.Zero ? "behind" : "ahead of")}";
+    private static string DescribeSkew(TimeSpan skew)
+    {
+        string amount = skew.Duration().TotalDays >= 2 ? Plural.Of((long)skew.Duration().TotalDays, "day") : Seconds(skew.Duration());
+        return $"{amount} {(skew < TimeSpan.Zero ? "behind" : "ahead of")}";
+    }
 
     private static string Seconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.00} s");
 }

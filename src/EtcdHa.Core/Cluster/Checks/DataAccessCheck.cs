@@ -13,7 +13,7 @@ internal sealed class DataAccessCheck : IHostCheck
     public HostQuery Query(CheckSubject subject) => new($$"""
         data={{PosixShell.Quote(subject.Topology.DataDirectory)}}
         [ -d "$data/member" ] || { echo 'data-access|absent'; exit 0; }
-        env test -w "$data/member" || printf 'data-read-only|%s\n' "$(stat -L -c %m -- "$data/member")"
+        env test -w "$data/member" || printf 'data-read-only|%s\n' "$(findmnt -n -o TARGET -T "$data/member" | tail -n 1)"
         find "$data/" -maxdepth 3 \( -path "$data/" -o -path "$data/member" -o -path "$data/member/*" \) -printf 'data-owner|%U|%m\n'
         echo 'data-access|read'
         """.ReplaceLineEndings("\n"))
@@ -33,7 +33,7 @@ internal sealed class DataAccessCheck : IHostCheck
         if (answer.Value("data-read-only") is { } mount)
         {
             CheckResult error = Error(
-                Kind, $"the file system {TerminalText.Line(mount)} of {directory} is read-only",
+                Kind, $"{directory} is on a read-only file system",
                 "A disk error can cause that, so read dmesg first. If the disk is intact, mount it again.");
             CommandLine[] remount = ShellSteps.Sudo(Effect.ChangesHost, $"mount -o remount,rw {PosixShell.Word(mount)}");
             return [error with { Commands = remount, Value = EtcdFindingId.DiskReadOnly }];

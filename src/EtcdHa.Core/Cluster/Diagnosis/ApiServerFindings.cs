@@ -48,41 +48,66 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             _ => host.ApiServer!.Processes is [] ? "not ready" : "unknown",
         };
 
-    /// <summary>Returns the commands that delete keys through etcd's gateway. The API server cannot delete what it cannot read.</summary>
-    public static Message Deletion(EtcdTopology topology, EtcdMember member, IEnumerable<ObjectKey> keys) => ShellSteps.Step(
-        Effect.DeletesKeys, $"On {member}, run:",
-        from key in keys
-        let request = $$"""{"key":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Text))}}"}"""
-        select $"curl -fsS {ShellSteps.TlsOptions(topology, member)} -d {PosixShell.Quote(request)} "
-            + PosixShell.Word(member.ListenClientUrl(topology) + "/v3/kv/deleterange"));
-
+    /// <summary>Reports the objects that an API server cannot read. A wrong encryption key looks exactly like damage.</summary>
     public static IEnumerable<Finding> OfUnreadable(ClusterFacts facts)
     {
-        if (Listing(facts.ControlPlane) is not { Objects: { UnlistableTypes: [_, ..] } objects } host)
+        bool isHeld = facts.ControlPlane.Any(host => host.Stopped.Contains(StoppedControlPlane.Held));
+        ControlPlaneCheck[] failing = [.. facts.ControlPlane.Where(host => host.Objects is { Unreadable: [_, ..] })];
+        if (failing.Length == 0)
         {
+            // An extension API server or a conversion webhook may get its Pods only after the end of the hold.
+            if (Listing(facts.ControlPlane) is { Objects: { UnlistableTypes: [_, ..] } objects } host)
+            {
+                const string Task = "Run kubectl get for that type to see the error. Check the encryption keys and conversion webhooks.";
+                yield return new(
+                    ObjectsUnreadable, isHeld ? Info : Warning, host.Host, $"{objects.Problem}, but no damaged value was found",
+                    Proposals.Manual(Effect.Reads, Task));
+            }
+
             yield break;
         }
 
-        // An extension API server or a conversion webhook may get its Pods only after the end of the hold.
-        if (objects.Unreadable.Count == 0)
+        ObjectKey[] keys = [.. failing.SelectMany(host => host.Objects!.Unreadable).Distinct()];
+        ObjectKey[] damaged = [.. keys.Where(key => isHeld && IsDamaged(facts, key))];
+        Proposal compare = Proposals.Manual(
+            Effect.Reads,
+            "Compare the file in --encryption-provider-config on all control plane hosts. Each needs every key that has been used. "
+                + "Replace no key, and delete no object. See \"An API server cannot read an object\" in about_EtcdHa_Troubleshooting.");
+        yield return new(
+            ObjectsUnreadable, Critical, null, $"the API server cannot read {string.Join("; ", keys.Select(key => WithReaders(facts, key)))}",
+            compare.When(damaged.Length < keys.Length), Delete(facts, damaged))
         {
-            yield return new(
-                ObjectsUnreadable, host.Stopped.Contains(StoppedControlPlane.Held) ? Info : Warning, host.Host,
-                $"{objects.Problem}, but no damaged value was found",
-                Proposals.Manual(Effect.Reads, "Run kubectl get for that type to see the error. Check the encryption keys and conversion webhooks."));
-            yield break;
-        }
-
-        Proposal delete = Proposals.Shell("Delete the unreadable values from etcd.", members: [], Deletion(facts.Topology, facts.View.Endpoint!, objects.Unreadable)).Discarding(
-            $"{string.Join(", ", objects.Unreadable)}, unless you have an older backup or the manifests", Questions.HasEarlierKeys);
-        Proposal check = Proposals.Manual(Effect.Reads, "So many unreadable values usually have another cause than damage. Compare the API server's "
-            + "encryption keys and its version with those that wrote them.");
-        Proposal[] steps = objects.HasMany ? [check, delete.If(Questions.OthersAreReadable)] : [delete];
-        yield return new(ObjectsUnreadable, Critical, host.Host, objects.Problem!, steps) { IsCause = true };
+            Members = [.. failing.Select(host => host.Host)],
+            IsCause = true,
+            Runbook = isHeld ? null : Runbooks.For(ApiServerNotReady, facts.Topology),
+        };
     }
 
     public static ControlPlaneCheck? Listing(IEnumerable<ControlPlaneCheck> hosts)
         => hosts.Where(host => host.Objects?.UnlistableTypes is not null).MinBy(host => host.Objects!.Unreadable.Count);
+
+    // An API server that was not asked may be the one that has the key.
+    private static bool IsDamaged(ClusterFacts facts, ObjectKey key) => facts.UnlistedApiServers.Count == 0
+        && facts.ControlPlane.Where(host => host.ApiServer?.Exists != false).All(host => host.Objects?.WithWorkingKey.Contains(key) == true);
+
+    private static string WithReaders(ClusterFacts facts, ObjectKey key)
+    {
+        string[] readers = [.. facts.ControlPlane.Where(host => host.Objects?.Readable.Contains(key) == true).Select(host => host.Host)];
+        return readers.Length == 0 ? key.Text : $"{key.Text}, which is intact and readable on {string.Join(", ", readers)}";
+    }
+
+    // The API server cannot delete what it cannot read, so the commands use etcd's gateway.
+    private static Proposal Delete(ClusterFacts facts, ObjectKey[] keys)
+    {
+        EtcdMember member = facts.View.Endpoint ?? facts.Topology.Members[0];
+        IEnumerable<string> commands =
+            from key in keys
+            let request = $$"""{"key":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Text))}}"}"""
+            select $"curl -fsS {ShellSteps.TlsOptions(facts.Topology, member)} -d {PosixShell.Quote(request)} "
+                + PosixShell.Word(member.ListenClientUrl(facts.Topology) + "/v3/kv/deleterange");
+        return Proposals.Shell(Effect.DeletesKeys, "Delete the damaged values from etcd.", [member], commands).When(keys.Length > 0)
+            .Discarding($"{string.Join(", ", keys.AsEnumerable())}, unless you have an older backup or the manifests", Questions.HasEarlierKeys);
+    }
 
     // A lease outlives its API server by up to 15 seconds, so it counts only where no answer contradicts it.
     private static bool IsInUse(ClusterFacts facts)

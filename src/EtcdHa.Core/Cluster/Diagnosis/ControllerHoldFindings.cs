@@ -51,7 +51,7 @@ internal static class ControllerHoldFindings
     private static string? WhyNotYet(ClusterFacts facts, ControlPlaneCheck host) => host.Objects switch
     {
         { VolumesAtRisk: > 0 and int count } => $"{Plural.Of(count, "volume")} must be set to Retain first",
-        { Unreadable: [_, ..] } => "the unreadable values must be deleted first",
+        { Unreadable: [_, ..] } => "the API server must be able to read all objects first",
         not { VolumesAtRisk: 0 } when host.Answers?.Works != true || facts.ShouldWaitLonger => "the volumes could not be checked",
         _ when facts.ControlPlane.Any(other => other.ObjectRestore is not null) => "the restore of objects must be finished first",
         _ => null,

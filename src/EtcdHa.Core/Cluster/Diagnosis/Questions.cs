@@ -75,7 +75,6 @@ internal static class Questions
         new(Answer.ProblemPersists, "you have checked that the data of {0} is lost, or is too little for a quorum");
     public static readonly Question NewestMemberCannotRun =
         new(Answer.ProblemPersists, "the member with the newest data cannot run, and you can do without its last writes");
-    public static readonly Question OthersAreReadable = new(Answer.ProblemPersists, "other objects of that type are readable");
     public static readonly Question ApiServerStaysDown = new(Answer.ProblemPersists, "the API server still does not work");
     public static readonly Question CannotResume = new(Answer.ProblemPersists, "you cannot resume");
     public static readonly Question RefreshMissesHost = new(Answer.ProblemPersists, "the refresh does not find that host");

@@ -131,6 +131,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
     {
         EtcdMember? survivor = Topology.Members.FirstOrDefault(member => member.Name == _record.SourceId);
         string? path = facts.Snapshots.FirstOrDefault(saved => saved.Content.Sha256 == _record.SourceId)?.Content.Path;
+        path ??= facts.Staged.RestoreSource is { } last && last.Sha256 == _record.SourceId ? last.Path : null;
 
         // The restore may have rejected a damaged database, so the other sources are offered with it.
         if (survivor is null ? !_record.IsOfSnapshot : !facts.CanChange(survivor) || facts.IsDamaged(survivor))
@@ -140,7 +141,7 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
 
         string source = survivor is not null ? $"the data of {survivor}"
             : path is not null ? $"the snapshot {Path.GetFileName(path)}"
-            : $"the snapshot with the SHA-256 {_record.SourceId}";
+            : $"the snapshot whose SHA-256 starts with {_record.SourceId[..16]}";
         string loss = survivor is null ? "writes made since the snapshot" : RestoreAdvice.LossOf(facts.HostOf(survivor)!);
         if (OnlyMember is null && !Creates(Topology.Members))
         {

@@ -29,6 +29,9 @@ internal sealed record StagedFacts(string Path)
     /// <summary>The revision that a command from this folder has last seen; null if none has.</summary>
     public ClusterRecord? Record { get; init; }
 
+    /// <summary>The snapshot of the last restore from this folder; null unless that file still exists.</summary>
+    public (string Sha256, string Path)? RestoreSource { get; init; }
+
     /// <summary>The leaf certificates, by member name and certificate name, such as <c>etcd/peer</c>.</summary>
     public IReadOnlyDictionary<(string Member, string Name), PlacedCertificate> Leaves { get; init; }
         = new Dictionary<(string, string), PlacedCertificate>();

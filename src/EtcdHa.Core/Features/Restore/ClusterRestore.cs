@@ -71,6 +71,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
+        if (request.SnapshotPath is { } path)
+        {
+            context.Staging.RecordRestoreSource(state.Source.Id, path);
+        }
+
         await ForEachAsync(
             state, state.Pending,
             (_, target, restorer, token) => restorer.MarkAsync(

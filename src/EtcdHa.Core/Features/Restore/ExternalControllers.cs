@@ -51,7 +51,8 @@ internal sealed class ExternalControllers(ClusterContext context)
                 : $"The controller manager and the scheduler were restarted on {hosts}. On any other";
             return "The other Kubernetes components also cache data from before the restore. "
                 + ShellSteps.Step(
-                    Effect.StartsControlPlane, $"{where} control plane host, run:", "kill $(pidof kube-controller-manager kube-scheduler)")
+                    Effect.StartsControlPlane, $"{where} control plane host, run:",
+                    "pkill --ns 1 --nslist net -x 'kube-(controller|scheduler)'")
                 + ShellSteps.Step("Restart the Pods of operators and other controllers. On every node, run:", ShellSteps.RestartKubelet);
         }
     }

@@ -70,7 +70,9 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
             }
 
             return "etcd was restored. No API server was restarted. "
-                + ShellSteps.Step("Restart all API servers now. On each control plane host, run:", "kill $(pidof kube-apiserver)")
+                + ShellSteps.Step(
+                    Effect.StartsControlPlane, "Restart all API servers now. On each control plane host, run:",
+                    "pkill --ns 1 --nslist net -x kube-apiserver")
                 + Controllers.Advice;
         }
     }

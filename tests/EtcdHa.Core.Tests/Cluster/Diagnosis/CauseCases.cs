@@ -45,7 +45,8 @@ internal static class CauseCases
     public static IReadOnlyDictionary<string, Func<ClusterFacts>> All { get; } = new Dictionary<string, Func<ClusterFacts>>
     {
         ["cause: a second manifest"] = ()
-            => WithLastHost(OneDown(), host => host with { OtherEtcdManifests = ["/etc/kubernetes/manifests/etcd.yaml.bak"] }),
+            => WithLastHost(
+                OneDown(), host => host with { OtherEtcdManifests = [new("/etc/kubernetes/manifests/etcd.yaml.bak", host.Etcd.Manifest!)] }),
     }.Concat(Recorded.ToDictionary(one => $"cause: {one.Name}", one => (Func<ClusterFacts>)(() => Replay(one)))).ToDictionary();
 
     private static ClusterFacts OneDown() => External(Up, Up, Exited);
