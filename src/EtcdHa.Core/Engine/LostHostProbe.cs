@@ -3,7 +3,6 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Engine;
 

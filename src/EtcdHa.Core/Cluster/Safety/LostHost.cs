@@ -1,9 +1,10 @@
 using System.Globalization;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 
-namespace EtcdHa.Core.Host;
+namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
 /// A host that a restore has declared lost. The restored members' hosts remember it, so that every workstation can notice its return.
