@@ -104,7 +104,7 @@ internal sealed class ApiServerProbe(
         {
             // An API server that still renews its lease is slow, not broken.
             { HasTimedOut: true } when isReady != false && host.IsAmong(facts.Kubernetes?.Leases) => (null, requests.Error!),
-            { IsClientError: true } when isReady == true && host.IsAmong(facts.Kubernetes?.Leases) => (true, ""),
+            not null when requests.BlamesClient(isReady) && host.IsAmong(facts.Kubernetes?.Leases) => (true, ""),
             { Error: { } error } => (false, isReady == false ? why : error),
             _ when isReady == false => (false, why),
             null => (isReady, "the host lacks kubectl or admin.conf" + (isReady is null ? $", and {why}" : "")),

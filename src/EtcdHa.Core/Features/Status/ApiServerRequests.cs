@@ -30,6 +30,15 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
     /// <summary>Whether kubectl, admin.conf or a certificate has failed, rather than the API server.</summary>
     public bool IsClientError => Error?.StartsWith("Error from server", StringComparison.Ordinal) == false;
 
+    /// <summary>Checks whether only the client has failed, given that the API server has a lease.</summary>
+    /// <param name="isReady">Null if /readyz gave no verdict, as on a host that forbids SSH tunnels.</param>
+    public bool BlamesClient(bool? isReady)
+    {
+        // A lease outlives its API server by up to 15 seconds.
+        bool isRefused = Error?.Contains("refused", StringComparison.Ordinal) == true;
+        return IsClientError && (isReady ?? !isRefused);
+    }
+
     /// <summary>The result is null if the host lacks kubectl or admin.conf.</summary>
     /// <param name="local">The URL of the host's own API server; null if it is unknown.</param>
     public static HostQuery<ApiServerRequests?> Query(Uri? local, TimeSpan timeout)
