@@ -16,6 +16,17 @@ internal sealed class MemberKeys(IEtcdClusterClient etcd, EtcdTopology topology,
     // 0 asks etcd for the current revision.
     private long _revision;
 
+    /// <summary>Returns the current value of one key; null if the key does not exist.</summary>
+    /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
+    public Task<ByteString?> ValueAsync(ObjectKey key, CancellationToken cancellationToken)
+    {
+        var request = new RangeRequest { Key = ByteString.CopyFromUtf8(key.Text), Serializable = true };
+        EtcdCall<ByteString?> call = new(
+            EtcdError.KeyListFailed, "get", EtcdHealthClient.DefaultCommandTimeout,
+            async (connection, limit) => (await connection.Kv.RangeAsync(request, cancellationToken: limit)).Kvs.FirstOrDefault()?.Value);
+        return etcd.CallAsync(topology, member, call, cancellationToken);
+    }
+
     /// <summary>A <see cref="KeyReader"/>.</summary>
     /// <exception cref="EtcdClusterException"><c>KeyListFailed</c>.</exception>
     public async Task ReadAsync(KeyVisitor visit, CancellationToken cancellationToken)

@@ -41,7 +41,7 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     /// <summary>Null if the API server was not queried, because the host has none, or because its members are not healthy.</summary>
     public ApiServerAnswers? Answers { get; init; }
 
-    /// <summary>Read only while the host's controllers are held, or for <see cref="FailingTypes"/>.</summary>
+    /// <summary>Read only while the host's controllers are held, for <see cref="FailingTypes"/>, or for another host's failures.</summary>
     public ListedObjects? Objects { get; init; }
 
     /// <summary>The types that the API server's log reports as unreadable; empty if it names none, null without such errors.</summary>
@@ -64,8 +64,17 @@ internal sealed record ListedObjects
     /// <summary>Null if kubectl got no list of the types.</summary>
     public IReadOnlyList<string>? UnlistableTypes { get; init; }
 
-    /// <summary>The first few objects that the API server cannot decode or decrypt.</summary>
+    /// <summary>The first few objects that the API server cannot decode or decrypt, and those of other hosts that it fails on.</summary>
     public IReadOnlyList<ObjectKey> Unreadable { get; init; } = [];
+
+    /// <summary>The objects that another API server fails on, and that this one returns. An object in neither list is unknown.</summary>
+    public IReadOnlyList<ObjectKey> Readable { get; init; } = [];
+
+    /// <summary>
+    /// Those of <see cref="Unreadable"/> that are not encrypted, or for which the API server reads another object of the same type with the
+    /// same encryption provider and key name.
+    /// </summary>
+    public IReadOnlyList<ObjectKey> WithWorkingKey { get; init; } = [];
 
     /// <summary>Null if every type can be listed.</summary>
     public string? Problem => UnlistableTypes switch

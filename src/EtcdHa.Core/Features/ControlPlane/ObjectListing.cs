@@ -16,6 +16,8 @@ namespace EtcdHa.Core.Features.ControlPlane;
 internal sealed class ObjectListing(HostSession session, ApiServerManifest? manifest, KeyReader keys)
 {
     private const int MaxNames = 200;
+    private const string RequestTimeout = "--request-timeout=10s";
+    private const string NoValue = "--output=jsonpath={.kind}";
 
     private const string DecodingErrors = "proto:|protobuf|unexpected EOF|json|yaml|decod|invalid character|PKCS7|padding|block size|"
         + "authentication failed|output array|stored data|illegal base64";
@@ -49,6 +51,60 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
             (await RunAsync(["api-resources", "--verbs=list", "--output=name"], cancellationToken)).Lines, cancellationToken);
     }
 
+    /// <summary>Queries the API server about the objects that any API server cannot read, and adds its answers.</summary>
+    public async Task<ListedObjects> CompareAsync(
+        ListedObjects listed, IReadOnlyList<SuspectObject> suspects, CancellationToken cancellationToken)
+    {
+        Dictionary<ObjectKey, Outcome> outcomes = listed.Unreadable.ToDictionary(key => key, _ => Outcome.Unreadable);
+        List<ObjectKey> readable = [];
+        List<ObjectKey> unreadable = [];
+        List<ObjectKey> withWorkingKey = [];
+        foreach (SuspectObject suspect in suspects)
+        {
+            Outcome outcome = await GetAsync(suspect.Key);
+            if (outcome == Outcome.Success)
+            {
+                readable.Add(suspect.Key);
+            }
+            else if (outcome is Outcome.Unreadable or Outcome.KeyMissing)
+            {
+                unreadable.Add(suspect.Key);
+            }
+
+            if (outcome == Outcome.Unreadable && (suspect.IsPlain || await ReadsAnyAsync(suspect.Siblings)))
+            {
+                withWorkingKey.Add(suspect.Key);
+            }
+        }
+
+        return listed with { Unreadable = [.. listed.Unreadable.Union(unreadable)], Readable = readable, WithWorkingKey = withWorkingKey };
+
+        async Task<bool> ReadsAnyAsync(IEnumerable<ObjectKey> siblings)
+        {
+            foreach (ObjectKey sibling in siblings)
+            {
+                if (await GetAsync(sibling) == Outcome.Success)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+
+        async Task<Outcome> GetAsync(ObjectKey key)
+        {
+            if (!outcomes.TryGetValue(key, out Outcome outcome))
+            {
+                string[] get = ["get", NoValue, RequestTimeout, $"--namespace={key.Namespace}", "--", key.ResourceType, key.Name];
+                outcome = (await RunAsync(get, cancellationToken)).Outcome;
+                outcomes[key] = outcome;
+            }
+
+            return outcome;
+        }
+    }
+
     public async Task<ListedObjects> ReadAsync(IReadOnlyList<string> types, CancellationToken cancellationToken)
     {
         if (types.Count == 0)
@@ -56,8 +112,16 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
             return new();
         }
 
-        List<(string Type, Outcome)> failing = await FailingAsync(
-            [.. types.Except(["componentstatuses"])], some => ["--all-namespaces", "--", string.Join(',', some)], cancellationToken);
+        // Each list with a failing type waits seconds for its stale cache, so the type that is usually encrypted is checked alone.
+        List<(string Type, Outcome)> failing = [];
+        foreach (IGrouping<bool, string> group in types.Except(["componentstatuses"]).GroupBy(type => type == ObjectKey.Secrets))
+        {
+            // An API server without a cache can tell kubectl to try again later, ten times.
+            string[] limit = group.Key ? [RequestTimeout] : [];
+            failing.AddRange(await FailingAsync<string>(
+                [.. group], some => [.. limit, "--all-namespaces", "--", string.Join(',', some)], cancellationToken));
+        }
+
         List<ObjectKey> unreadable = [];
         foreach ((string type, _) in failing)
         {
@@ -102,7 +166,7 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
         Stack<T[]> open = new([items]);
         while (failing.Count < ListedObjects.Many && open.TryPop(out T[]? part))
         {
-            Outcome outcome = (await RunAsync(["get", "--output=jsonpath={.kind}", .. arguments(part)], cancellationToken)).Outcome;
+            Outcome outcome = (await RunAsync(["get", NoValue, .. arguments(part)], cancellationToken)).Outcome;
             if (outcome != Outcome.Success && part is [var only])
             {
                 failing.Add((only, outcome));
@@ -127,6 +191,7 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
             { error=$(timeout 100 {{ShellSteps.Kubectl}} --cache-dir=/dev/null "$@" 2>&1 >&4); } 4>&1 && exit
             without_names() { sed 's/(get [^)]*)//g; s/ "[^" ]*"//g; s,/registry/[^ ]*,,g'; }
             case $error in
+                *'no matching prefix'* | *'no matching key'*) exit {{(int)Outcome.KeyMissing}} ;;
                 *webhook* | *'rpc error'* | *'no matching'* | *'(Forbidden)'*) exit {{(int)Outcome.Failure}} ;;
                 *'Error from server'*)
                     printf %s "$error" | without_names | grep -qiE '{{DecodingErrors}}' && exit {{(int)Outcome.Unreadable}} ;;
@@ -144,5 +209,6 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
         Success,
         Failure,
         Unreadable = 65,
+        KeyMissing = 66,
     }
 }

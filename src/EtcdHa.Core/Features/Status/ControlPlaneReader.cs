@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
@@ -25,8 +26,11 @@ internal sealed class ControlPlaneReader(
         Task<ClusterFacts> reading = WithUseAsync(querying, cancellationToken);
         ControlPlaneCheck[] listed = await Task.WhenAll(topology.ControlPlaneHosts().Select(target => CheckAsync(target, isListed: true)));
         ClusterFacts facts = await reading;
-        ControlPlaneCheck[] others = await Task.WhenAll(Unlisted(facts, listed).Select(target => CheckAsync(target, isListed: false)));
-        return facts with { ControlPlane = [.. listed, .. others] };
+        EtcdSshTarget[] unlisted = [.. Unlisted(facts, listed)];
+        ControlPlaneCheck[] others = await Task.WhenAll(unlisted.Select(target => CheckAsync(target, isListed: false)));
+        facts = facts with { ControlPlane = [.. listed, .. others] };
+        EtcdSshTarget[] targets = [.. topology.ControlPlaneHosts(), .. unlisted];
+        return await FactLimits.OrAsync(WithComparisonAsync(facts, targets, cancellationToken), _ => facts);
 
         async Task<ControlPlaneCheck> CheckAsync(EtcdSshTarget target, bool isListed)
         {
@@ -51,6 +55,37 @@ internal sealed class ControlPlaneReader(
 
         async Task<ClusterFacts> ReadAsync()
             => facts with { Kubernetes = await etcd.CallAsync(topology, member, KubernetesUse.Read, cancellationToken) };
+    }
+
+    // A wrong encryption key gives the same error as a damaged value, so every API server is asked about each unreadable object.
+    private async Task<ClusterFacts> WithComparisonAsync(ClusterFacts facts, EtcdSshTarget[] targets, CancellationToken cancellationToken)
+    {
+        ObjectKey[] unreadable = [.. facts.ControlPlane.SelectMany(host => host.Objects?.Unreadable ?? []).Distinct()];
+        if (unreadable.Length == 0 || facts.View.Endpoint is not { } member)
+        {
+            return facts;
+        }
+
+        var keys = new MemberKeys(etcd, topology, member);
+        SuspectObject[] suspects = await FactLimits.OrAsync(
+            SuspectObject.DescribeAsync(unreadable, keys.ReadAsync, keys.ValueAsync, cancellationToken),
+            _ => [.. unreadable.Select(key => new SuspectObject(key))]);
+        ControlPlaneCheck[] compared =
+            await Task.WhenAll(facts.ControlPlane.Zip(targets, (host, target) => FactLimits.OrAsync(AskAsync(host, target), _ => host)));
+        return facts with { ControlPlane = compared };
+
+        async Task<ControlPlaneCheck> AskAsync(ControlPlaneCheck host, EtcdSshTarget target)
+        {
+            if (host is not { Failure: null, ApiServer: { Processes: [_, ..] } server })
+            {
+                return host;
+            }
+
+            ResolvedSshTarget resolved = ssh.Targets.Resolve(target, topology);
+            await using HostSession session = await HostSession.OpenAsync(ssh.Connector, resolved, run: null, cancellationToken);
+            ObjectListing listing = new(session, server.Manifest, keys.ReadAsync);
+            return host with { Objects = await listing.CompareAsync(host.Objects ?? new(), suspects, cancellationToken) };
+        }
     }
 
     private IEnumerable<EtcdSshTarget> Unlisted(ClusterFacts facts, ControlPlaneCheck[] listed)
