@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -85,7 +86,13 @@ internal sealed class ClusterFactsReader(
     {
         Task<ClusterFacts> querying = QueryAsync(inspecting, parts, cancellationToken);
         _queried.TrySetResult(querying);
-        ClusterFacts facts = await WithDetailsAsync(await querying, parts, cancellationToken);
+        ClusterFacts facts = await querying;
+        Task<EtcdMember[]> answering = FindAnsweringUnreachableAsync(facts, cancellationToken);
+        facts = await WithDetailsAsync(facts, parts, cancellationToken) with { AnsweringUnreachable = await answering };
+        if (Request is KeepDataRequest && facts is { HasQuorum: true, View.Endpoint: { } voter })
+        {
+            facts = await OrAsync(WithKubernetesAsync(facts, voter, cancellationToken), _ => facts);
+        }
 
         // Only the database shows which members the cluster has removed.
         bool needsRemoved = facts.ListVerdict.InDoubt.Count > 0 || facts.Absent.Any(other => other.Content == HostContent.OwnData);
@@ -101,6 +108,26 @@ internal sealed class ClusterFactsReader(
         return needsKeys
             ? await OrAsync(WithUidKeysAsync(facts, cancellationToken), e => facts with { UidKeyError = Describe(e, Limits.Cutoff) })
             : facts;
+    }
+
+    private async Task<ClusterFacts> WithKubernetesAsync(ClusterFacts facts, EtcdMember member, CancellationToken cancellationToken)
+        => facts with { Kubernetes = await etcd.CallAsync(topology, member, KubernetesUse.Read, cancellationToken) };
+
+    // A restore that the module runs itself probes the lost members with the old peers, and again before it replaces data.
+    private async Task<EtcdMember[]> FindAnsweringUnreachableAsync(ClusterFacts facts, CancellationToken cancellationToken)
+    {
+        bool printsRestore = Request is RestoreRequest && !ManagerRule.Allows(topology, Request);
+        bool isNeeded = printsRestore || facts.Parts.HasFlag(FactParts.Peers);
+        if (!isNeeded || facts.HasQuorum)
+        {
+            return [];
+        }
+
+        EtcdMember[] silent = [.. facts.Unreachable.Where(member => !facts.Answers(member))];
+        TimeSpan timeout = printsRestore ? PeerProbe.Timeout : Limits.Member * 0.6;
+        var probe = new UnreachableProbe(topology, etcd, [.. facts.OwnHosts.Select(host => host.Member)], timeout);
+        bool[] answers = await Task.WhenAll(silent.Select(member => probe.AnswersAsync(member, [facts.ClusterId], cancellationToken)));
+        return [.. silent.Where((_, i) => answers[i])];
     }
 
     private async Task<ClusterFacts> InspectAsync(IReadOnlyList<EtcdMember> members, FactParts parts, CancellationToken cancellationToken)
@@ -340,6 +367,7 @@ internal sealed class ClusterFactsReader(
             Topology = staged,
             TopologyPath = folder.TopologyPath,
             Record = folder.Record,
+            LostHosts = LostHost.ParseLines(folder.Files.ReadText(folder.LostHostsPath)),
             RestoreSource = folder.RestoreSource is { } source && File.Exists(source.Path) ? source : null,
             CaPath = folder.CaCertificatePath,
             CaKeyPath = folder.CaKeyPath,

@@ -164,6 +164,16 @@ internal static class ClusterRecorder
         ClusterContext context, IEnumerable<EtcdMember> members, IReadOnlyList<LostHost> lost, CancellationToken cancellationToken)
         => RunAsync(context, lost.Count == 0 ? [] : members, "record the lost hosts", LostHost.AppendScript(lost), cancellationToken);
 
+    /// <summary>Adds hosts to those that the staging folder remembers as lost.</summary>
+    public static void StageLost(StagingFolder folder, IReadOnlyList<LostHost> lost)
+    {
+        if (lost.Count > 0)
+        {
+            LostHost[] known = LostHost.ParseLines(folder.Files.ReadText(folder.LostHostsPath));
+            folder.Files.WriteText(folder.LostHostsPath, LostHost.ToLines(known.Union(lost)));
+        }
+    }
+
     /// <summary>Checks whether only members without their data disks are known to serve the data. It is then not the cluster's.</summary>
     /// <param name="hosts">The answers must include <see cref="DataDirectoryState.Query"/>.</param>
     public static bool LacksDisks(IReadOnlyDictionary<EtcdMember, UidKey> keys, IEnumerable<(EtcdMember Member, HostAnswer Answer)> hosts)

@@ -83,6 +83,14 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
         => await probe.CallAsync(topology, member, call, await AccessAsync(topology, cancellationToken), cancellationToken);
 
+    public async Task<T> CallFromAsync<T>(
+        EtcdTopology topology, EtcdMember from, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
+    {
+        EtcdRoute route = new(Route.Connector, Route.Targets) { From = from.SshTargetOrDefault() };
+        EtcdAccess access = await AccessAsync(topology, cancellationToken);
+        return await new HealthProbe(new EtcdHealthClient(), route).CallAsync(topology, member, call, access, cancellationToken);
+    }
+
     /// <summary>
     /// Returns the earliest expiry of the peer certificates; null if no member presents one. The health check already reports the server
     /// certificates.

@@ -13,24 +13,30 @@ internal sealed class LostHostProbe(EtcdTopology topology, IEtcdClusterClient et
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
 
-    // The member list needs neither a quorum nor a role.
-    private static readonly EtcdCall<string> ReadClusterId = new(
-        EtcdError.EtcdMemberListFailed, "member list", AnswerTime,
+    /// <summary>Reads the ID from the member list, which needs neither a quorum nor a role.</summary>
+    public static EtcdCall<string> ReadClusterId(TimeSpan timeout) => new(
+        EtcdError.EtcdMemberListFailed, "member list", timeout,
         async (connection, limit)
             => EtcdIds.Hex((await connection.Cluster.MemberListAsync(new(), cancellationToken: limit)).Header.ClusterId));
 
-    /// <param name="inspecting">The hosts, which have the records.</param>
+    /// <param name="inspecting">The hosts and the staging folder, which have the records.</param>
     /// <param name="reading">The rest of the facts. It takes several round trips, and a live host accepts a connection in one.</param>
     public async Task<LostHost[]> ReturnedAsync(
         Task<ClusterFacts> inspecting, Task<ClusterFacts> reading, CancellationToken cancellationToken)
     {
         ClusterFacts facts = await inspecting;
+        if (!facts.Parts.HasFlag(FactParts.Peers))
+        {
+            return [];
+        }
+
+        IEnumerable<LostHost> onHosts =
+            facts.Members.SelectMany(host => host.LostHosts).Where(lost => facts.IsRestoredSince(lost.ClusterId));
+        EtcdMember via = facts.Members.FirstOrDefault()?.Member ?? topology.Members[0];
         LostHost?[] returned = await Task.WhenAll(
-            from host in facts.Members
-            from lost in host.LostHosts
-            where !topology.HasMemberAt(lost.Address) && facts.IsRestoredSince(lost.ClusterId)
-            group host.Member by lost into witnesses
-            select FactLimits.OrAsync(ProbeAsync(witnesses.Key, witnesses.First(), reading, cancellationToken), _ => null));
+            from lost in onHosts.Union(facts.Staged.LostHosts)
+            where !topology.HasMemberAt(lost.Address)
+            select FactLimits.OrAsync(ProbeAsync(lost, via, reading, cancellationToken), _ => null));
         return [.. returned.OfType<LostHost>()];
     }
 
@@ -38,8 +44,12 @@ internal sealed class LostHostProbe(EtcdTopology topology, IEtcdClusterClient et
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<bool> connecting = topology.ThroughSsh ? Task.FromResult(false) : AcceptsAsync(lost, limit.Token);
-        bool needsTunnel = (await reading).Health.Any(row => row is { Healthy: true, From: not null });
-        if (!needsTunnel && !(connecting.IsCompleted && await connecting))
+        ClusterFacts facts = await reading;
+        bool needsTunnel = facts.Health.Any(row => row is { Healthy: true, From: not null });
+
+        // Another workstation may have added the host again.
+        bool isMember = facts.MemberList?.Any(entry => entry.Host == lost.Address) == true;
+        if (isMember || (!needsTunnel && !(connecting.IsCompleted && await connecting)))
         {
             await limit.CancelAsync();
             return null;
@@ -47,7 +57,15 @@ internal sealed class LostHostProbe(EtcdTopology topology, IEtcdClusterClient et
 
         limit.CancelAfter(AnswerTime);
         EtcdMember peer = new(lost.Address, lost.Address) { SshTarget = via.SshTargetOrDefault(), ClientPort = lost.ClientPort };
-        return await etcd.CallAsync(topology, peer, ReadClusterId, limit.Token) == lost.ClusterId ? lost : null;
+        if (await etcd.CallAsync(topology, peer, ReadClusterId(AnswerTime), limit.Token) != lost.ClusterId)
+        {
+            return null;
+        }
+
+        return await FactLimits.OrAsync(WithDataAsync(), _ => lost);
+
+        async Task<LostHost> WithDataAsync()
+            => lost with { Data = await etcd.CallAsync(topology, peer, ServedData.Read, cancellationToken) };
     }
 
     private static async Task<bool> AcceptsAsync(LostHost lost, CancellationToken cancellationToken)

@@ -19,7 +19,7 @@ internal sealed record PeerAnswer(EtcdEndpointHealth Health, IReadOnlyList<EtcdC
 internal sealed class PeerProbe(ClusterContext context, IEtcdHealthClient etcd, EtcdMember via, EtcdClientCredentials? credentials)
 {
     // etcd needs up to 5 s to report that it has no quorum.
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
     private EtcdRoute Route => context.Ssh.Route.WithoutNote();
 

@@ -34,6 +34,9 @@ internal sealed record Phase(string Id, string Description)
     /// <summary>Whether the operation can no longer be rolled back once this phase has started.</summary>
     public bool IsPointOfNoReturn { get; init; }
 
+    /// <summary>Checks after its run whether the phase has stopped before its irreversible change.</summary>
+    public Func<bool> IsStillReversible { get; init; } = () => false;
+
     /// <summary>
     /// Whether the rest of the plan continues without a host that fails in this phase. The host's error is reported at the end. A
     /// <see cref="HostsFailedException"/> still stops the operation.

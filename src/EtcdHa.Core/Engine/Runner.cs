@@ -266,6 +266,7 @@ internal sealed class Runner
             Outcome = isDone ? EtcdPhaseOutcome.Completed : EtcdPhaseOutcome.Failed,
             Duration = _context.Clock.GetElapsedTime(start),
             WasIdle = isDone && phase.WasIdle(),
+            IsPointOfNoReturn = phase.IsPointOfNoReturn && !phase.IsStillReversible(),
         };
         await TryAsync(_ => Task.Run(() => journal?.PhaseEnded(index + 1, isDone), CancellationToken.None), CancellationToken.None);
         if (!_phases[index].WasIdle)

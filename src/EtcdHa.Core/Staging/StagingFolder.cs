@@ -79,6 +79,9 @@ internal sealed class StagingFolder
 
     public string RecordPath => Join(Path, "revision.txt");
 
+    /// <summary>The hosts that the status probes for their return.</summary>
+    public string LostHostsPath => Join(Path, "lost-hosts.txt");
+
     /// <summary>The snapshot of the last restore from this folder; null if there was none. The hosts record only its checksum.</summary>
     public (string Sha256, string Path)? RestoreSource
         => Files.ReadText(RestoreSourcePath)?.TrimEnd('\n').Split("  ", 2) is [var checksum, var path] ? (checksum, path) : null;
@@ -261,6 +264,7 @@ internal sealed class StagingFolder
             removed.AddRange(DeleteGenerated(TopologyPath));
             removed.AddRange(Files.Delete(DowngradePath));
             removed.AddRange(Files.Delete(RecordPath));
+            removed.AddRange(Files.Delete(LostHostsPath));
             removed.AddRange(Files.Delete(Join(Path, WorkstationJournal.FileName)));
             removed.AddRange(Snapshots.Remove());
             removed.AddRange(Files.DeleteGitIgnore());

@@ -101,6 +101,10 @@ internal sealed record FakeHealth : IEtcdClusterClient
         => typeof(T) == typeof(UidKey) ? Task.FromResult((T)(object)Key)
             : Maintenance(member, call.Name).ContinueWith(_ => default(T)!, TaskScheduler.Default);
 
+    public Task<T> CallFromAsync<T>(
+        EtcdTopology topology, EtcdMember from, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
+        => CallAsync(topology, member, call, cancellationToken);
+
     private static EtcdEndpointHealth Silent(EtcdEndpointHealth row)
         => new()
         {

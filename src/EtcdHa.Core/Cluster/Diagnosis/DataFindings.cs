@@ -33,13 +33,13 @@ internal static class DataFindings
         if (facts.MayHaveLostData && !facts.IsSplit)
         {
             bool isAlone = facts.ListVerdict.Is(MemberListDoubt.StartedAlone);
-            Proposal accept = facts.Break is null
+            Proposal accept = facts.Break is null && !facts.IsEmptied
                 ? facts.Commands.Backup("Take a backup, which records that data as this cluster's.").As(EtcdActionKind.KeepData)
                 : facts.Commands.KeepData();
             Proposal keep = isAlone ? facts.Commands.AcceptRunningMembers() : facts.Commands.IfPresentDataIsWanted(accept);
             IEnumerable<Proposal> steps =
                 RestoreAdvice.Of(facts).Prepend(keep).OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep);
-            string evidence = facts.Break?.Evidence ?? (isAlone
+            string evidence = facts.Break?.Evidence ?? facts.EmptiedEvidence ?? (isAlone
                 ? $"{facts.View.Endpoint} is its only member, although it has never removed one, and no other reachable node has data"
                 : $"{facts.CopyAhead} {(facts.CopyAhead?.Damaged is { Revision: null } ? "is damaged" : "has a higher revision")}");
 

@@ -47,4 +47,9 @@ internal interface IEtcdClusterClient
 
     /// <exception cref="EtcdClusterException">The request failed, with the error ID of <paramref name="call"/>.</exception>
     Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken);
+
+    /// <summary>Sends a request to a member through a tunnel from another member's host.</summary>
+    /// <exception cref="EtcdClusterException">The request failed, with the error ID of <paramref name="call"/>.</exception>
+    Task<T> CallFromAsync<T>(
+        EtcdTopology topology, EtcdMember from, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken);
 }

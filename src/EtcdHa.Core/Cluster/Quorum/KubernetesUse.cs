@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
@@ -15,6 +16,9 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <remarks>Pods and Nodes are not read, because every kubelet can write its own.</remarks>
 internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases, IReadOnlyList<string> Endpoints)
 {
+    /// <summary>The etcd key that says that the operator has kept emptied data. It is lost with that data.</summary>
+    public const string KeptKey = "/etcdha/kept-data";
+
     private const string DefaultPrefix = "/registry";
 
     // These sort before nearly all other keys of Kubernetes.
@@ -31,10 +35,73 @@ internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases,
     /// <inheritdoc cref="PublishedClientCas"/>
     public IReadOnlyList<CertificateDocument?> ClientCas { get; init; } = [];
 
+    /// <summary>
+    /// When the namespace kube-system was created, if the ConfigMap kubeadm-config is missing. Null if the ConfigMap exists, if the time is
+    /// unknown, or if the operator has kept this data.
+    /// </summary>
+    public DateTimeOffset? WithoutKubeadmSince { get; init; }
+
     public IEnumerable<string> Addresses => Leases.Union(Endpoints);
 
     /// <summary>Returns the address of a Pod's host, or the addresses in an Endpoints object.</summary>
     public static string[] HostsIn(StoredObject item) => AddressesIn([item.Entry], item.Key.ResourceType == "pods" ? OfPod : OfEndpoints);
+
+    /// <summary>Writes <see cref="KeptKey"/>. The value names the data, so that a key that survives another loss does not count.</summary>
+    public static EtcdCall<PutResponse> Keep(DateTimeOffset created) => new(
+        EtcdError.DataLossAnswerNotSaved, "put", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        {
+            var request = new PutRequest { Key = ByteString.CopyFromUtf8(KeptKey), Value = KeptValue(created) };
+            return await connection.Kv.PutAsync(request, cancellationToken: limit);
+        });
+
+    /// <summary>Returns the creationTimestamp of a stored object; null if the value is encrypted or damaged.</summary>
+    public static DateTimeOffset? CreationTimeIn(ByteString value)
+    {
+        try
+        {
+            if (ObjectField.Parse(value)?.Root["metadata", 1]["creationTimestamp", 8] is not { } time)
+            {
+                return null;
+            }
+
+            if (DateTimeOffset.TryParse(time.Text, CultureInfo.InvariantCulture, out DateTimeOffset fromJson))
+            {
+                return fromJson;
+            }
+
+            long seconds = time["seconds", 1].Number;
+            return seconds is > 0 and <= uint.MaxValue ? DateTimeOffset.FromUnixTimeSeconds(seconds) : null;
+        }
+        catch (Exception e) when (e is InvalidProtocolBufferException or JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static ByteString KeptValue(DateTimeOffset created)
+        => ByteString.CopyFromUtf8(created.ToString("u", CultureInfo.InvariantCulture));
+
+    private static async Task<DateTimeOffset?> WithoutKubeadmSinceAsync(
+        EtcdConnection etcd, string prefix, CancellationToken cancellationToken)
+    {
+        if (await GetAsync($"{prefix}/configmaps/kube-system/kubeadm-config") is not null)
+        {
+            return null;
+        }
+
+        if (await GetAsync($"{prefix}/namespaces/kube-system") is not { } value || CreationTimeIn(value) is not { } created)
+        {
+            return null;
+        }
+
+        return await GetAsync(KeptKey) == KeptValue(created) ? null : created;
+
+        async Task<ByteString?> GetAsync(string key)
+        {
+            var request = new RangeRequest { Key = ByteString.CopyFromUtf8(key) };
+            return (await etcd.Kv.RangeAsync(request, cancellationToken: cancellationToken)).Kvs.FirstOrDefault()?.Value;
+        }
+    }
 
     private static IEnumerable<ObjectField> OfPod(ObjectField pod) => [pod["status", 3]["hostIP", 5]];
 
@@ -75,6 +142,7 @@ internal sealed record KubernetesUse(bool HasData, IReadOnlyList<string> Leases,
         {
             Revision = answers.Max(answer => answer.Header.Revision),
             ClientCas = [.. answers[^1].Kvs.SelectMany(entry => PublishedClientCas.In(entry.Value))],
+            WithoutKubeadmSince = await WithoutKubeadmSinceAsync(etcd, prefix, cancellationToken),
         };
     }
 

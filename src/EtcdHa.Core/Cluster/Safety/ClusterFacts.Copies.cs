@@ -12,7 +12,7 @@ internal sealed partial record ClusterFacts
 {
     public IReadOnlyList<UnusableFile> UnusableFiles { get; init; } = [];
 
-    /// <summary>The hosts that a restore has declared lost, and that serve the cluster ID from before it.</summary>
+    /// <summary>The lost hosts that are no members, and that serve the cluster ID that they had.</summary>
     public IReadOnlyList<LostHost> ReturnedHosts { get; init; } = [];
 
     /// <summary>Every known copy, with the best first. The order follows the timelines and revisions, never a file's time.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
@@ -31,6 +32,12 @@ internal sealed partial record ClusterFacts
 
     /// <summary>The members that answer through an SSH tunnel, but not directly.</summary>
     public IReadOnlyList<EtcdMember> Tunneled { get; init; } = [];
+
+    /// <summary>
+    /// The members whose host and port the workstation cannot reach, but whose etcd answers as this cluster through a reachable host. Read
+    /// only without a quorum.
+    /// </summary>
+    public IReadOnlyList<EtcdMember> AnsweringUnreachable { get; init; } = [];
 
     /// <summary>The time that the status was given; null for the facts of a change.</summary>
     public TimeSpan? Timeout { get; init; }
@@ -161,7 +168,37 @@ internal sealed partial record ClusterFacts
     public TimelineBreak? Break => HasQuorum && !UidKeys.Keys.All(IsForeign) ? History.BreakOf(Quorum.ClusterId, UidKeys) : null;
 
     /// <summary>Whether the running cluster may lack data that it had.</summary>
-    public bool MayHaveLostData => Break is not null || ListVerdict.Is(MemberListDoubt.StartedAlone) || CopyAhead is not null;
+    public bool MayHaveLostData
+        => Break is not null || ListVerdict.Is(MemberListDoubt.StartedAlone) || CopyAhead is not null || IsEmptied;
+
+    /// <summary>Whether Kubernetes has started again on empty data after kubeadm had set it up, and the operator has not kept it.</summary>
+    public bool IsEmptied => EmptiedEvidence is not null;
+
+    /// <summary>What shows <see cref="IsEmptied"/>, as a clause; otherwise null.</summary>
+    public string? EmptiedEvidence
+    {
+        get
+        {
+            if (!HasQuorum || Kubernetes?.WithoutKubeadmSince is not { } created)
+            {
+                return null;
+            }
+
+            ControlPlaneCheck? first = ControlPlane.Where(host => host.SetUpAt < created && !UsesOtherEtcd(host)).MinBy(h => h.SetUpAt);
+            if (first is null)
+            {
+                return null;
+            }
+
+            return $"the ConfigMap kubeadm-config is missing, and the namespace kube-system was created at {Utc(created)}, "
+                + $"although kubeadm had set up {first.Host} by {Utc(first.SetUpAt!.Value)}";
+
+            static bool UsesOtherEtcd(ControlPlaneCheck host)
+                => host.Answers is { UsesCluster: false } answers && answers.Endpoints.Any(endpoint => endpoint.IsOfCluster == false);
+
+            static string Utc(DateTimeOffset time) => time.ToString("u", CultureInfo.InvariantCulture);
+        }
+    }
 
     /// <summary>Whether the hosts run this cluster as it was before the restore that gave the topology its cluster ID.</summary>
     public bool IsReverted => IsOtherCluster && RunningClusterId is { } running && ClusterId is { } id && Timelines.IsBefore(running, id);
@@ -288,6 +325,10 @@ internal sealed partial record ClusterFacts
         bool hasLostKey = copy.HasUidKey == true && !loss.HasOldData;
         return copy.Revision > loss.Revision || hasLostKey;
     }
+
+    /// <summary>Checks whether a member's etcd has answered the workstation as this cluster, with or without a quorum.</summary>
+    public bool Answers(EtcdMember member)
+        => ClusterId is not null && View.Answers.Any(row => row.Member?.Name == member.Name && row.ClusterId == ClusterId);
 
     public bool Runs(EtcdMember member) => HostOf(member)?.Etcd.IsRunning == true;
 

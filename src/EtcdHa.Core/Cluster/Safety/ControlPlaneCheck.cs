@@ -30,6 +30,9 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertific
     /// <summary>Whether kubeadm has set the host up as a control plane node.</summary>
     public bool HasAdminConfig { get; init; }
 
+    /// <summary>A time by which kubeadm init or kubeadm join had finished on the host; null if nothing shows that.</summary>
+    public DateTimeOffset? SetUpAt { get; init; }
+
     public ObjectRestoreRecord? ObjectRestore { get; init; }
 
     /// <inheritdoc cref="LastIntervention"/>

@@ -2,7 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>The operator's answer to a break: the cluster goes on with its present data.</summary>
+/// <summary>The operator's answer to a break or to emptied data: the cluster goes on with its present data.</summary>
 /// <param name="Backups">Backups that may be the only evidence of the break.</param>
 /// <param name="Snapshots">The same for snapshots from other tools.</param>
 internal sealed record KeepDataRequest(
@@ -26,7 +26,8 @@ internal sealed record KeepDataRequest(
             return new EtcdClusterException(EtcdError.DataLossMemberDown, down.Member) { Subject = down.Member };
         }
 
-        return BreakIn(facts) is null
+        // The command does not inspect the control plane hosts, so it accepts all data that they could show to be emptied.
+        return BreakIn(facts) is null && facts.Kubernetes?.WithoutKubeadmSince is null
             ? new EtcdClusterException(EtcdError.DataLossNotFound, topology) { Subject = topology }
             : null;
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -7,10 +8,11 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
-/// A host that a restore has declared lost. The restored members' hosts remember it, so that every workstation can notice its return.
+/// A host that a restore has declared lost, or that a refresh has not found in the member list. The staging folder remembers it. After a
+/// restore, the restored members' hosts do too, so that every workstation can notice its return.
 /// The record is a claim: the host is only asked for its cluster ID over TLS, and is never logged in to.
 /// </summary>
-/// <param name="ClusterId">The ID that the restore has replaced.</param>
+/// <param name="ClusterId">The cluster ID that the host had.</param>
 internal sealed record LostHost(string Address, int ClientPort, string ClusterId)
 {
     private const string Path = "/var/lib/etcdha/lost-hosts";
@@ -20,9 +22,23 @@ internal sealed record LostHost(string Address, int ClientPort, string ClusterId
         $"[ ! -f {Path} ] || sed 's/^/lost-host|/' {Path}",
         answer => [.. answer.Rows("lost-host", 3).TakeLast(MaxKept).Select(Parse).OfType<LostHost>()]);
 
+    /// <summary>What the host's etcd serves after its return; null if that is unknown.</summary>
+    public ServedData? Data { get; init; }
+
+    private string Line => string.Create(CultureInfo.InvariantCulture, $"{Address}|{ClientPort}|{ClusterId}");
+
+    /// <summary>Parses the text of <see cref="ToLines"/>. Invalid lines are left out.</summary>
+    public static LostHost[] ParseLines(string? text) =>
+    [
+        .. (text ?? "").Split('\n', StringSplitOptions.TrimEntries).Select(line => line.Split('|')).Where(row => row.Length == 3)
+            .Select(Parse).OfType<LostHost>(),
+    ];
+
+    public static string ToLines(IEnumerable<LostHost> hosts) => string.Concat(hosts.TakeLast(MaxKept).Select(host => host.Line + "\n"));
+
     public static string AppendScript(IEnumerable<LostHost> hosts)
     {
-        IEnumerable<string> lines = hosts.Select(host => PosixShell.Quote($"{host.Address}|{host.ClientPort}|{host.ClusterId}"));
+        IEnumerable<string> lines = hosts.Select(host => PosixShell.Quote(host.Line));
         return $"mkdir -p {UnixPath.Parent(Path)} && printf '%s\\n' {string.Join(' ', lines)} >> {Path}\n";
     }
 

@@ -15,6 +15,9 @@ internal sealed record OldPeer(MemberUrl Url, string Source)
     /// <summary>Whether the history shows that the peer has left the cluster, or only a hint names it. It then need not answer.</summary>
     public bool MayBeSilent { get; init; }
 
+    /// <summary>Whether the peer is a member of the topology that the operator has declared lost.</summary>
+    public bool IsLost { get; init; }
+
     /// <summary>Whether etcd's data names the peer as a former member.</summary>
     public bool HasLeft => MayBeSilent && Ids.Count > 0;
 }

@@ -95,9 +95,22 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
             };
         }
 
-        return facts.HostRefusal(restored, NextStartRule.WithNewManifest)
+        return AnsweringRefusal(facts)
+            ?? facts.HostRefusal(restored, NextStartRule.WithNewManifest)
             ?? NodeRefusal(facts, restored.Where(IsTarget))
             ?? DataRefusal(facts);
+    }
+
+    /// <summary>Returns an error if a member still runs although its host cannot be reached, so that the restore cannot stop it.</summary>
+    public EtcdClusterException? AnsweringRefusal(ClusterFacts facts)
+    {
+        // A quorum has its own refusal, and a restore that has replaced all data must be able to finish.
+        if (IsCopy || facts.HasQuorum || Pending(facts).Length == 0)
+        {
+            return null;
+        }
+
+        return RestoreRule.AnsweringRefusal(facts.Topology, [.. facts.AnsweringUnreachable.Union(facts.Unreachable.Where(facts.Answers))]);
     }
 
     /// <summary>

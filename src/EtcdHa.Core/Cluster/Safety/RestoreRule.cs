@@ -57,6 +57,11 @@ internal static class RestoreRule
             : null;
     }
 
+    /// <summary>Returns an error if there are members whose hosts cannot be reached, but whose etcd answers; otherwise null.</summary>
+    public static EtcdClusterException? AnsweringRefusal(EtcdTopology topology, IReadOnlyList<EtcdMember> answering) => answering.Count > 0
+        ? new(EtcdError.RestoreLostMemberRunning, topology, string.Join(", ", answering)) { Subject = topology }
+        : null;
+
     /// <summary>Checks whether the topology's restore tool has --bump-revision. An unknown version is assumed to have it.</summary>
     public static bool CanBumpRevision(EtcdTopology topology) => EtcdImage.VersionIn(EtcdImage.For(topology))
         is not ({ Major: 3, Minor: < 4 } or { Major: 3, Minor: 4, Build: < 27 } or { Major: 3, Minor: 5, Build: < 10 });

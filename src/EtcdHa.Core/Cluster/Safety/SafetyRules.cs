@@ -40,6 +40,7 @@ internal static class SafetyRules
             ?? OfSplit(facts, request)
             ?? FreshnessRule.OfClusterId(facts, request)
             ?? HostIdentityRule.Refusal(facts, request)
+            ?? (request as RestoreRequest)?.AnsweringRefusal(facts)
             ?? BootstrapRule.OfQuorum(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 

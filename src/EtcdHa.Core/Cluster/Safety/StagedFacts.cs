@@ -29,6 +29,8 @@ internal sealed record StagedFacts(string Path)
     /// <summary>The revision that a command from this folder has last seen; null if none has.</summary>
     public ClusterRecord? Record { get; init; }
 
+    public IReadOnlyList<LostHost> LostHosts { get; init; } = [];
+
     /// <summary>The snapshot of the last restore from this folder; null unless that file still exists.</summary>
     public (string Sha256, string Path)? RestoreSource { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
@@ -25,6 +26,9 @@ internal sealed record ImportedCluster(
 {
     /// <summary>The record for the staging folder, if the old topology was the only evidence of a later timeline; otherwise null.</summary>
     public ClusterRecord? Record { get; init; }
+
+    /// <summary>The hosts that the staging folder must remember as lost.</summary>
+    public IReadOnlyList<LostHost> Lost { get; init; } = [];
 
     /// <summary>The changes that a refresh has left out, because the operator has not confirmed them.</summary>
     public IReadOnlyList<RefreshQuestion> Declined { get; init; } = [];

@@ -87,8 +87,26 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         return Result(TopologyRules.Validate(topology).Topology, certificates, own) with
         {
             Record = LaterTimeline(stale, topology, own),
+            Lost = [.. Unlisted(listed).Select(member => AsLost(member, stale, known)).OfType<LostHost>()],
             Declined = declined,
         };
+    }
+
+    private EtcdMember[] Unlisted(FoundMember[] listed)
+        => [.. Given.Members.Where(member => listed.All(m => m.Entry.Name != member.Name && !IsAt(member, m.Entry)))];
+
+    // A member that the topology still keeps counts too: when a later refresh drops it, the topology no longer has its cluster ID. So does
+    // one that seems removed, because --force-new-cluster removes members without their knowledge.
+    private LostHost? AsLost(EtcdMember member, EtcdTopology stale, ClusterIdentity known)
+    {
+        SurveyedHost? host = Survey.HostAt(member.Address);
+        if (host is not null && known.Owns(host.Identity) == Ownership.Foreign)
+        {
+            return null;
+        }
+
+        string? clusterId = host is null or { ClusterId: null, IsDataUnreadable: true } ? stale.ClusterId : host.ClusterId;
+        return clusterId is null ? null : new(member.Address, member.EffectiveClientPort(Given), clusterId);
     }
 
     // Once the topology lists a host, every command sends it the password.
@@ -152,7 +170,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
     // still see it, so it leaves the topology only if the cluster has removed it, or has replaced its data by a restore.
     private async Task<FoundMember[]> UnremovedAsync(FoundMember[] listed, ClusterIdentity known, CancellationToken cancellationToken)
     {
-        EtcdMember[] unlisted = [.. Given.Members.Where(member => listed.All(m => m.Entry.Name != member.Name && !IsAt(member, m.Entry)))];
+        EtcdMember[] unlisted = Unlisted(listed);
         if (unlisted.Length == 0 || listed.Select(m => m.Host).FirstOrDefault(host => host?.ClusterId is not null) is not { } witness)
         {
             return [];

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
 
@@ -50,7 +52,8 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
     /// <summary>Writes the staging folder. After an interruption, it is safe to call this method again.</summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>.</exception>
     /// <param name="record">The record to save; null to keep the folder's record.</param>
-    public void Write(DateTimeOffset now, ClusterRecord? record = null)
+    /// <param name="lost">The hosts to remember as lost, besides those that the folder has.</param>
+    public void Write(DateTimeOffset now, ClusterRecord? record = null, IReadOnlyList<LostHost>? lost = null)
     {
         using StagingLock held = StagingLock.Take(folder.Path);
         IReadOnlyList<EtcdMember> before = TopologyStore.FindStaged(folder.Path)?.Members ?? [];
@@ -65,6 +68,7 @@ internal sealed class ImportedStaging(StagingFolder folder, EtcdTopology topolog
             _files.WriteText(folder.RecordPath, $"{record}\n");
         }
 
+        ClusterRecorder.StageLost(folder, lost ?? []);
         TopologyStore.WriteStaged(topology, folder.Path);
         WriteCa();
         foreach (EtcdMember member in topology.Members)

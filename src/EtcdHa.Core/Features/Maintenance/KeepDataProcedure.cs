@@ -6,45 +6,64 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Ends a break by making its timeline the cluster's. The UID, the data and the backups stay as they are.</summary>
+/// <summary>
+/// Ends a break by making its timeline the cluster's, and marks emptied data as kept. The UID, the data and the backups stay as they are.
+/// </summary>
 /// <param name="clusterName">The name that the operator typed to confirm.</param>
 internal sealed class KeepDataProcedure(ClusterContext context, KeepDataRequest request, string clusterName)
-    : Procedure<TimelineBreak>(context)
+    : Procedure<ClusterFacts>(context)
 {
     public override bool WritesStagingFolder => false;
 
-    protected override ProcedurePlan Plan(TimelineBreak state) => new($"Keep the present data of {Topology}, and end the break",
-    [
-        new("record-timeline", "Record that the cluster goes on with its present data")
-        {
-            Pending =
-            [
-                .. Change.On(Topology.Members, $"update the record in {ClusterRecord.Folder}"),
-                .. Change.OnCluster($"write the key {ClusterUid.Key}, if it is missing"),
-            ],
-            Apply = token => KeepAsync(state, token),
-        },
-    ])
+    protected override ProcedurePlan Plan(ClusterFacts state)
     {
-        Notes =
-        [
-            $"Break: {state.Evidence}.",
-            "Backups: the backups from before the break stay, and can still be restored by their file names.",
-        ],
+        string summary = $"Keep the present data of {Topology}";
+        List<Phase> phases = [];
+        List<string> notes = [];
+        if (request.BreakIn(state) is { } broken)
+        {
+            summary += ", and end the break";
+            phases.Add(new("record-timeline", "Record that the cluster goes on with its present data")
+            {
+                Pending =
+                [
+                    .. Change.On(Topology.Members, $"update the record in {ClusterRecord.Folder}"),
+                    .. Change.OnCluster($"write the key {ClusterUid.Key}, if it is missing"),
+                ],
+                Apply = token => KeepAsync(broken, token),
+            });
+            notes.Add($"Break: {broken.Evidence}.");
+            notes.Add("Backups: the backups from before the break stay, and can still be restored by their file names.");
+        }
 
-        // A host that kept its record would go on with the old timeline.
-        Lock = token => ClusterLock.AcquireAsync(Context.Hosts, Topology.Members, token),
-    };
+        if (state.Kubernetes?.WithoutKubeadmSince is { } created)
+        {
+            phases.Add(new("record-kept-data", "Record that the data without kubeadm's objects is wanted")
+            {
+                Pending = Change.OnCluster($"write the key {KubernetesUse.KeptKey}"),
+                Apply = token => Context.Etcd.CallAsync(Topology, state.View.Endpoint!, KubernetesUse.Keep(created), token),
+            });
+            notes.Add("Kubernetes: the ConfigMap kubeadm-config is missing. This command does not create it.");
+        }
+
+        return new(summary, [.. phases])
+        {
+            Notes = [.. notes],
+
+            // A host that kept its record would go on with the old timeline.
+            Lock = token => ClusterLock.AcquireAsync(Context.Hosts, Topology.Members, token),
+        };
+    }
 
     /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>.</exception>
-    protected override Task<TimelineBreak> ObserveAsync(CancellationToken cancellationToken)
+    protected override Task<ClusterFacts> ObserveAsync(CancellationToken cancellationToken)
     {
         if (clusterName != Topology.ToString())
         {
             throw new EtcdClusterException(EtcdError.ClusterNameMismatch, clusterName, Topology) { Subject = Topology };
         }
 
-        return Task.FromResult(request.BreakIn(Context.Facts)!);
+        return Task.FromResult(Context.Facts);
     }
 
     private async Task KeepAsync(TimelineBreak broken, CancellationToken cancellationToken)

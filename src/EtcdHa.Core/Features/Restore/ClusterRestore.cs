@@ -32,6 +32,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     public RestoreChecks Checks { get; } = new(context, request);
 
+    public bool HasBegunSwap { get; private set; }
+
     private RestoreInspector Inspector => field ??= new(context, request, Checks);
 
     /// <inheritdoc cref="RestoreInspector.ObserveAsync"/>
@@ -88,7 +90,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         IEnumerable<Timeline?> timelines = [state.Timeline, context.Topology.ClusterId is { } old ? OldTimeline(old) : null];
         ClusterRecord[] records = [.. timelines.OfType<Timeline>().Select(timeline => new ClusterRecord(timeline, uid, 0))];
         await ClusterRecorder.WriteAsync(context, state.Pending, records, cancellationToken);
-        await ClusterRecorder.RememberAsync(context, state.Pending, [.. LostHosts(state)], cancellationToken);
+        LostHost[] lost = [.. LostHosts(state)];
+        await ClusterRecorder.RememberAsync(context, state.Pending, lost, cancellationToken);
+        ClusterRecorder.StageLost(context.Staging, lost);
 
         Timeline OldTimeline(string id) => state.Timeline!.Lineage.FirstOrDefault(timeline => timeline.ClusterId == id) ?? new(id);
     }
@@ -190,6 +194,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             await StopAsync(state, state.ToStop, cancellationToken);
         }
 
+        HasBegunSwap = true;
         await ForEachAsync(state, state.Pending, (_, _, restorer, token) => restorer.SwapAsync(token), cancellationToken);
     }
 

@@ -48,13 +48,14 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
         ClusterFacts facts = await ReadFactsAsync(cancellationToken);
         IReadOnlyList<OldPeer> named = OldPeers.Of(facts, request);
         OldPeer[] peers = [.. named.Concat(await HintsAsync(facts, cancellationToken)).DistinctBy(peer => peer.Url.Host)];
-        if (peers.Length == 0)
+        OldPeer[] lost = [.. context.Topology.Members.Where(member => !state.Hosts.ContainsKey(member.Name)).Select(AsLost)];
+        if (peers.Length == 0 && lost.Length == 0)
         {
             return OldHosts.None;
         }
 
         PeerProbe probe = await ProbeAsync(cancellationToken);
-        return new(await Task.WhenAll(peers.Select(peer => InspectAsync(peer, probe, cancellationToken))))
+        return new(await Task.WhenAll(peers.Concat(lost).Select(peer => InspectAsync(peer, probe, cancellationToken))))
         {
             StopCommand = Original.ManagedBy == EtcdManager.Systemd
                 ? new SystemdInstructions(facts).Systemctl("disable --now", state.Members[0])
@@ -76,6 +77,19 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             All = await Task.WhenAll(
                 found.All.Select(async host => isDue(host) ? await InspectAsync(host.Peer, probe, cancellationToken) : host)),
         };
+    }
+
+    private OldPeer AsLost(EtcdMember member)
+        => new(MemberUrl.Parse(member.PeerUrl(context.Topology))!, "the topology") { Member = member, IsLost = true };
+
+    // The operator has declared the member lost, so only an answer from this cluster counts against that.
+    private async Task<OldHost> InspectLostAsync(OldPeer peer, CancellationToken cancellationToken)
+    {
+        EtcdMember[] reachable = [.. state.Hosts.Values.Select(host => host.Member)];
+        var probe = new UnreachableProbe(context.Topology, context.Etcd, reachable, PeerProbe.Timeout);
+        bool answers = await probe.AnswersAsync(peer.Member!, Cluster.ClusterIds, cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        return new(peer, answers ? OldHostState.Running : OldHostState.Gone) { HasAnswered = answers };
     }
 
     private async Task<PeerProbe> ProbeAsync(CancellationToken cancellationToken)
@@ -132,6 +146,11 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
     // A new workstation may be able to use only one of SSH, etcd's API and the peer port.
     private async Task<OldHost> InspectAsync(OldPeer peer, PeerProbe probe, CancellationToken cancellationToken)
     {
+        if (peer.IsLost)
+        {
+            return await InspectLostAsync(peer, cancellationToken);
+        }
+
         using var asking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<PlacedCertificate?> certificate = probe.CertificateAsync(peer.Url, asking.Token);
         Task<PeerAnswer?> question =

@@ -48,10 +48,16 @@ internal sealed record OldHosts(IReadOnlyList<OldHost> All)
 
     /// <summary>Checks that no old member runs, or may run. Two clusters would otherwise serve clients.</summary>
     /// <param name="topology">The topology before the restore.</param>
-    /// <exception cref="EtcdClusterException"><c>RestoreOriginalRunning</c>, <c>RestorePeerSilent</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>RestoreLostMemberRunning</c>, <c>RestoreOriginalRunning</c>,
+    /// <c>RestorePeerSilent</c>.</exception>
     public void RequireGone(EtcdTopology topology, string stagingPath)
     {
         OldHost[] running = [.. All.Where(host => host.State == OldHostState.Running).OrderBy(host => host.Quorum is null)];
+        if (RestoreRule.AnsweringRefusal(topology, [.. running.Where(host => host.Peer.IsLost).Select(h => h.Peer.Member!)]) is { } refusal)
+        {
+            throw refusal;
+        }
+
         if (running is [var first, ..])
         {
             string state = $"etcd at {AddressesOf(running)} has {(first.Quorum is null ? "its data" : "a quorum")}";

@@ -130,6 +130,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 ],
                 Apply = token => Restore.SwapDataAsync(state, token),
                 IsPointOfNoReturn = true,
+                IsStillReversible = () => !Restore.HasBegunSwap && !state.Members.Any(state.IsRestored),
             },
             new("update-topology", "Record the restored cluster's members, initial-cluster-token and ID in the topology")
             {

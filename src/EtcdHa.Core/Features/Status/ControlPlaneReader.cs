@@ -147,7 +147,7 @@ internal sealed class ControlPlaneReader(
             session,
             [
                 OperationRecord.Query, AddressCheck.Addresses, LastIntervention.Query, ObjectListing.FailingTypesQuery,
-                KubeadmConfigMap.HasAdminConfig, .. Groups.Select(group => group.IsStoppedQuery),
+                KubeadmConfigMap.HasAdminConfig, KubeadmSetUp.Query, .. Groups.Select(group => group.IsStoppedQuery),
             ],
             cancellationToken);
         ApiServerFacts server = answer.Of(ApiServerFacts.Query);
@@ -168,6 +168,7 @@ internal sealed class ControlPlaneReader(
             Addresses = [.. addresses.OfType<string>().Distinct()],
             FailingTypes = answer.Of(ObjectListing.FailingTypesQuery),
             HasAdminConfig = answer.Of(KubeadmConfigMap.HasAdminConfig),
+            SetUpAt = answer.Of(KubeadmSetUp.Query),
             IntervenedAt = answer.Of(LastIntervention.Query),
             Stopped = [.. Groups.Where(group => answer.Of(group.IsStoppedQuery))],
             ObjectRestore = answer.Of(OperationRecord.Query).OfType<ObjectRestoreRecord>().FirstOrDefault(),

@@ -338,7 +338,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         try
         {
             new ImportedStaging(new(staging), topology, found.Certificates with { CaKey = key }, pipeline.WriteWarning)
-                .Write(DateTimeOffset.UtcNow, found.Record);
+                .Write(DateTimeOffset.UtcNow, found.Record, found.Lost);
         }
         finally
         {

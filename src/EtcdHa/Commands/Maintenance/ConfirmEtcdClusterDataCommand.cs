@@ -15,6 +15,9 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet records on every host that the cluster goes on with a new timeline, and writes the UID key if it is missing. It
 /// restarts nothing and deletes nothing. The cluster keeps its UID, and you can still restore the earlier backups by their file names. All
 /// members that have data must be healthy, and all hosts must be reachable.</para>
+/// <para>Get-EtcdCluster also reports ClusterDataLost if the ConfigMap kubeadm-config is missing, and the namespace kube-system is younger
+/// than the set-up of a control plane node. The cmdlet then writes the key /etcdha/kept-data, which ends that finding on every
+/// workstation.</para>
 /// <para>The cmdlet returns one EtcdOperation object. If the operation fails, the cmdlet reports a terminating error. See
 /// about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DataLoss.</para>

@@ -43,6 +43,52 @@ public sealed class LostHostTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void Members_that_only_the_workstation_cannot_reach_stop_the_restore()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/operator");
+        hosts[0].Root("cd /etc/kubernetes; mv manifests/etcd.yaml etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.2; done");
+        using IDisposable outage = Firewall.Drop($"ip daddr {{ {hosts[1].Address}, {hosts[2].Address} }}");
+
+        EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+
+        Assert.DoesNotContain(status.NextSteps, step => step.Kind == EtcdActionKind.Restore);
+        Assert.Equal("RestoreLostMemberRunning", folder.ErrorOf(Restore));
+        Assert.Equal("member", hosts[0].Root("ls /var/lib/etcd | grep ^member"));
+    }
+
+    [LabFact]
+    public void Hosts_that_return_while_the_data_is_built_stop_the_restore_before_its_point_of_no_return()
+    {
+        IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);
+        using var folder = OperatorFolder.Build(clusters.Reset() + "/operator");
+        folder.Succeed("T | Backup-EtcdCluster ./backup.db");
+        string lost = $"{{ {hosts[1].Address}, {hosts[2].Address} }}";
+        hosts[0].Root("cd /etc/kubernetes; mv manifests/etcd.yaml etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.2; done");
+        hosts[0].Root("rm -r /var/lib/etcd/member");
+        using IDisposable outage = Firewall.Drop($"ip daddr {lost}");
+        IDisposable? partition = Firewall.DropBetweenHosts($"ip saddr {hosts[0].Address} ip daddr {lost}");
+        try
+        {
+            folder.Session.Set("return", new Action(Return));
+
+            ScriptResult result = folder.Run(
+                "T | Restore-EtcdCluster -BackupPath ./backup.db -SingleMember -LostMember infra1, infra2 -ClusterName \"$(T)\" 6>&1 "
+                    + "| ForEach-Object { if (\"$_\" -match 'prepare: Completed') { $return.Invoke() } }");
+
+            Assert.Contains("RestoreLostMemberRunning", result.ErrorIds);
+            Assert.Contains("Failed phase: swap-data", result.Errors[0].ToString(), StringComparison.Ordinal);
+            Assert.DoesNotContain("point of no return", result.Errors[0].ToString(), StringComparison.Ordinal);
+        }
+        finally
+        {
+            Return();
+        }
+
+        void Return() => Interlocked.Exchange(ref partition, null)?.Dispose();
+    }
+
+    [LabFact]
     public void The_survivor_is_restored_while_the_lost_hosts_drop_all_packets()
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(3);

@@ -39,6 +39,40 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
         Assert.Contains(backup.Path, instructions, StringComparison.Ordinal);
     }
 
+    [LabFact]
+    public void Services_that_were_dropped_after_a_printed_restore_are_reported_when_they_return()
+    {
+        const string Restore = "T | Restore-EtcdCluster -FromMember infra0 -SingleMember -LostMember infra1, infra2 -ClusterName prod";
+        var cluster = new HandBuiltCluster(clusters);
+        using IDisposable tools = cluster.InstallTools();
+        using IDisposable units = cluster.RunAsService();
+        using OperatorFolder folder = cluster.Import("");
+        folder.ConfirmRefresh(answer: true);
+        LabHost survivor = cluster.Hosts[0];
+        string lost = $"{{ {cluster.Hosts[1].Address}, {cluster.Hosts[2].Address} }}";
+        survivor.Root("systemctl stop etcd-member");
+        using (Firewall.Drop($"ip daddr {lost}"))
+        {
+            Assert.Equal("RestoreLostMemberRunning", folder.ErrorOf(Restore));
+
+            using IDisposable partition = Firewall.DropBetweenHosts($"ip saddr {survivor.Address} ip daddr {lost}");
+            string instructions = folder.Run(Restore).Errors[0].ErrorDetails.RecommendedAction;
+            survivor.Root($"cp {folder.Succeed("(T).DataDirectory").Text().Trim()}/member/snap/db /root/etcd-snapshot.db");
+            ShellAdvice.Follow(instructions, [survivor]);
+            survivor.Root($"until {Client(survivor)} get kept; do sleep 0.5; done");
+            folder.Succeed("T | Import-EtcdCluster -Refresh");
+            folder.Succeed("T | Import-EtcdCluster -Refresh -ConfirmMemberList");
+            Assert.DoesNotContain(Status().Findings, finding => finding.Id == EtcdFindingId.SeparateClusters);
+        }
+
+        EtcdClusterStatus status = Status();
+
+        Assert.Single(status.Topology.Members);
+        Assert.Contains(status.Findings, one => one is { Id: EtcdFindingId.SeparateClusters, Severity: EtcdFindingSeverity.Critical });
+
+        EtcdClusterStatus Status() => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
+    }
+
     // https://github.com/kubernetes-retired/etcdadm/issues/379
     [LabFact]
     public void Expired_certificates_of_a_service_are_named_and_renewed_with_the_printed_steps()

@@ -1,0 +1,62 @@
+using EtcdHa.Core.Cluster.Quorum;
+using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Tests.Cluster.Diagnosis;
+using Google.Protobuf;
+
+namespace EtcdHa.Core.Tests.Cluster.Safety;
+
+public sealed class EmptiedClusterTests
+{
+    private static readonly DateTimeOffset Created = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
+
+    internal static ClusterFacts Emptied => With(Created, Created.AddDays(-30));
+
+    [Fact]
+    public void An_emptied_cluster_may_have_lost_data_and_the_operator_can_keep_it()
+    {
+        EtcdFinding finding = Assert.Single(ClusterStatus.Of(Emptied).Findings, one => one.Id == EtcdFindingId.ClusterDataLost);
+
+        Wording.Mentions(Emptied.EmptiedEvidence!, "2023-11-14 22:13:20Z", "2023-10-15 22:13:20Z", "cp0");
+        Assert.Contains(finding.Actions, action => action.Kind == EtcdActionKind.KeepData);
+        Assert.Null(new KeepDataRequest(Emptied.Topology.Members, [], []).Refusal(Emptied));
+    }
+
+    [Fact]
+    public void The_node_that_was_set_up_first_counts()
+        => Assert.True(With(Created, Created.AddHours(1), null, Created.AddHours(-1)).IsEmptied);
+
+    [Fact]
+    public void A_cluster_with_its_kubeadm_config_is_not_emptied() => Assert.False(With(null, Created.AddDays(-1)).IsEmptied);
+
+    [Fact]
+    public void A_deleted_kubeadm_config_is_no_sign_of_emptied_data() => Assert.False(With(Created, Created.AddSeconds(5)).IsEmptied);
+
+    [Fact]
+    public void A_node_without_a_finished_set_up_is_no_sign_of_emptied_data() => Assert.False(With(Created, [null]).IsEmptied);
+
+    [Fact]
+    public void The_set_up_of_a_node_that_uses_another_etcd_does_not_count()
+    {
+        ApiServerAnswers answers = new([new("https://other:2379", null) { IsOfCluster = false }]);
+
+        Assert.False((Emptied with { ControlPlane = [Emptied.ControlPlane[0] with { Answers = answers }] }).IsEmptied);
+    }
+
+    [Fact]
+    public void The_creation_time_is_read_from_protobuf_and_JSON_but_not_from_an_encrypted_value()
+    {
+        ByteString protobuf = ByteString.CopyFrom(Convert.FromHexString("6b387300" + "120a" + "0a08" + "4206" + "0880e2cfaa06"));
+        ByteString json = ByteString.CopyFromUtf8("""{"metadata":{"creationTimestamp":"2023-11-14T22:13:20Z"}}""");
+
+        Assert.Equal(Created, KubernetesUse.CreationTimeIn(protobuf));
+        Assert.Equal(Created, KubernetesUse.CreationTimeIn(json));
+        Assert.Null(KubernetesUse.CreationTimeIn(ByteString.CopyFromUtf8("k8s:enc:aescbc:v1:key1:")));
+    }
+
+    private static ClusterFacts With(DateTimeOffset? withoutKubeadmSince, params DateTimeOffset?[] setUps) => FactEdits.Healthy with
+    {
+        Kubernetes = new(HasData: true, ["10.0.0.20"], []) { WithoutKubeadmSince = withoutKubeadmSince },
+        ControlPlane = [.. setUps.Select((time, i) => new ControlPlaneCheck($"cp{i}", []) { SetUpAt = time, Addresses = ["10.0.0.20"] })],
+    };
+}
