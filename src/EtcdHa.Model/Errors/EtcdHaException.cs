@@ -33,4 +33,8 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
 
     /// <summary><see cref="RecommendedAction"/> with its commands as data. An error has commands only here, never in its message.</summary>
     internal Message Advice { get; set; } = ErrorText.Of($"{errorId}.Action", arguments);
+
+    /// <summary>Returns the message without the host's name at its start, for output that already shows the host.</summary>
+    internal string MessageWithout(string host)
+        => Message.StartsWith($"{host}: ", StringComparison.Ordinal) ? Message[$"{host}: ".Length..] : Message;
 }

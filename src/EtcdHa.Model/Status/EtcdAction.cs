@@ -54,7 +54,7 @@ public sealed record EtcdAction : ICompactJson
     internal Message Task { get; init; } = Message.Empty;
 
     /// <summary>The hosts and the shell commands of a manual task.</summary>
-    internal Message Details { get; init; } = Message.Empty;
+    internal Message Details { get => field ?? Message.Empty; init; }
 
     internal Message Sequel { get; init; } = Message.Empty;
 

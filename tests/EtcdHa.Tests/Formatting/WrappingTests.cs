@@ -51,7 +51,7 @@ public sealed class WrappingTests : CommandTest
         // Out-String would depend on $PSStyle.OutputRendering, which all sessions of the process share.
         string formatted = Run("$row | Format-Custom | ConvertTo-Json -Depth 20").Text();
 
-        Assert.Contains("[36m        -DisableBootstrap", formatted, StringComparison.Ordinal);
+        Assert.Contains("[36m             -DisableBootstrap", formatted, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Tokens(string script)

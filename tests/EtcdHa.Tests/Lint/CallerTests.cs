@@ -36,6 +36,15 @@ public sealed class CallerTests
         Assert.Equal(["Fleet", "SshParameters"], types.Callers(method => method.BareName() == "Opener"));
     }
 
+    [Fact]
+    public void Only_the_planner_checks_whether_a_step_can_run()
+    {
+        string[] callers = CompiledCode.TypesIn("EtcdHa.Core.Cluster.Diagnosis")
+            .Callers(method => (method.DeclaringType.Name, method.BareName()) is ("StepCheck", "Of") or ("EffectRule", "Apply"));
+
+        Assert.Equal(["EffectRule", "FindingMerge", "Planner"], callers);
+    }
+
     // Unlike TypedDecisionTests, this rule does not depend on the names of variables, so it also finds a search in etcd's log.
     [Fact]
     public void In_the_diagnosis_and_the_guards_only_AccessFindings_searches_in_a_string()

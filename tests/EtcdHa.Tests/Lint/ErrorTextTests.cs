@@ -57,7 +57,7 @@ public partial class ErrorTextTests
 
     [Fact]
     public void Every_text_ends_with_punctuation_a_placeholder_or_a_command()
-        => Assert.All(Texts, text => Assert.Matches(@"([.:?]|\{[0-9]+\}|\n(PS>|\$) .+)$", text.Value));
+        => Assert.All(Texts, text => Assert.Matches(@"([.:?]|\{[0-9]+\}|\n(PS>|\$!?) .+)$", text.Value));
 
     private static int Wanted(string text) => Placeholders(text).DefaultIfEmpty(-1).Max() + 1;
 

@@ -30,13 +30,8 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
     public static CheckResult Error(EtcdHostCheckKind check, string finding, Message remedy)
         => new(check, EtcdCheckSeverity.Error, finding) { Remedy = remedy };
 
-    /// <summary>Removes the host name from the start of the error's message, because the output already shows the host.</summary>
     public static CheckResult Of(EtcdHostCheckKind check, EtcdHaException error, string host)
-    {
-        string prefix = host + ": ";
-        string finding = error.Message.StartsWith(prefix, StringComparison.Ordinal) ? error.Message[prefix.Length..] : error.Message;
-        return Error(check, finding, error.Advice) with { ErrorId = error.ErrorId };
-    }
+        => Error(check, error.MessageWithout(host), error.Advice) with { ErrorId = error.ErrorId };
 
     /// <summary>A warning that a command on the host failed, so the check lacks a value that it needs.</summary>
     public static CheckResult Unknown(EtcdHostCheckKind check, string what)

@@ -72,7 +72,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         Proposal compare = Proposals.Manual(
             Effect.Reads,
             "Compare the file in --encryption-provider-config on all control plane hosts. Each needs every key that has been used. "
-                + "Replace no key, and delete no object. See \"An API server cannot read an object\" in about_EtcdHa_Troubleshooting.");
+                + "Replace no key, and delete no object. See \"kubectl cannot list one resource type\" in about_EtcdHa_Troubleshooting.");
         yield return new(
             ObjectsUnreadable, Critical, null, $"the API server cannot read {string.Join("; ", keys.Select(key => WithReaders(facts, key)))}",
             compare.When(damaged.Length < keys.Length), Delete(facts, damaged))

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using static EtcdHa.EtcdFindingId;
@@ -38,7 +39,8 @@ internal static class DataFindings
                 : facts.Commands.KeepData();
             Proposal keep = isAlone ? facts.Commands.AcceptRunningMembers() : facts.Commands.IfPresentDataIsWanted(accept);
             IEnumerable<Proposal> steps =
-                RestoreAdvice.Of(facts).Prepend(keep).OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep);
+                RestoreAdvice.Of(facts).Prepend(keep).Prepend(StopEmptied(facts))
+                .OrderBy(step => step.DataLoss.Length > 0).ThenBy(step => step == keep);
             string evidence = facts.Break?.Evidence ?? facts.EmptiedEvidence ?? (isAlone
                 ? $"{facts.View.Endpoint} is its only member, although it has never removed one, and no other reachable node has data"
                 : $"{facts.CopyAhead} {(facts.CopyAhead?.Damaged is { Revision: null } ? "is damaged" : "has a higher revision")}");
@@ -171,6 +173,19 @@ internal static class DataFindings
             EtcdMember? slowest = facts.Health.MinBy(h => h.RaftAppliedIndex ?? h.RaftIndex)?.Member;
             yield return new Finding(MemberLagging, Warning, slowest?.Name, $"the member is {lag} entries behind", Proposals.Measure);
         }
+    }
+
+    // A damaged database can look empty to etcd, which then overwrites what is left of the old data.
+    private static Proposal StopEmptied(ClusterFacts facts)
+    {
+        HostFacts[] running = [.. facts.OwnHosts.Where(host => host.Etcd.IsRunning)];
+        Proposal stop = facts.Commands.StopByHand(
+            "Stop etcd now, because it overwrites what is left of the old data, and copy its directory to /root.", running,
+            ShellSteps.CopyData(facts.Topology));
+        return stop.When(facts.IsEmptied && running.Length > 0).If(Questions.DataWasLost) with
+        {
+            Sequel = "Then restore a backup. Without one, see about_EtcdHa_DamagedDatabase.",
+        };
     }
 
     // The topology counts only if the host was not inspected, because it may have a quota that has not been applied yet.

@@ -10,9 +10,6 @@ internal sealed record Finding
         Id = id;
         Severity = severity;
         Members = member is null ? [] : [member];
-
-        // An error about a host starts with its name, which the views already show.
-        evidence = evidence.StartsWith($"{member}: ", StringComparison.Ordinal) ? evidence[$"{member}: ".Length..] : evidence;
         Evidence = TerminalText.Line(AsEvidence(evidence), TerminalText.MaxSentence);
         Steps = [.. steps];
     }

@@ -85,7 +85,7 @@ internal static class HostFindings
         {
             Proposal[] remedy = [.. ErrorProposals.Resolve(facts, danger, member)];
             yield return new Finding(
-                DangerousSetting, Warning, member.Name, danger.Message,
+                DangerousSetting, Warning, member.Name, danger.MessageWithout(member.Name),
                 danger.Id == EtcdError.ForceNewClusterSet ? [Reinstall().OrElse(remedy[0])] : remedy);
         }
 

@@ -111,7 +111,7 @@ internal static class MemberStatuses
             },
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
-            Reason = danger is null ? ReasonOf(state, entry, host, log) : Finding.AsEvidence(danger.Message),
+            Reason = danger is null ? ReasonOf(state, entry, host, log) : Finding.AsEvidence(danger.MessageWithout(member!.Name)),
         };
     }
 

@@ -90,7 +90,7 @@ internal static class MountFindings
         {
             Message mount = Message.Join(
                 from host in hosts
-                group host.Member by $"mount -- {PosixShell.Word(host.Etcd.MissingMount!.MountPoint)}" into same
+                group host.Member by host.Etcd.MissingMount!.MountCommand into same
                 select ShellSteps.Step(Effect.HidesData, $"On {Proposals.Names(same)}, run:", same.Key));
             return Proposals.Shell("Mount the disk.", [.. hosts.Select(host => host.Member)], mount) with
             {

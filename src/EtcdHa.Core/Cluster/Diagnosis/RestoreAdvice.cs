@@ -69,7 +69,7 @@ internal static class RestoreAdvice
 
     /// <summary>Returns the writes that a restore from a member loses, as the words after "You lose".</summary>
     public static string LossOf(HostFacts survivor) => survivor.MayHaveUnsavedWrites
-        ? $"writes that had not reached the database of {survivor.Member}, even if its write-ahead log has them"
+        ? $"writes that had not reached the database of {survivor.Member}, including any in its write-ahead log"
         : $"writes that had not reached {survivor.Member}";
 
     // A single member needs no new hosts, so it is the fastest recovery when most hosts are lost.
@@ -279,7 +279,7 @@ internal static class RestoreAdvice
         long? newest = copy.Relation == Relation.History ? facts.History.Highest : null;
         string writes = copy.Snapshot is null ? LossOf(facts.HostOf(copy.Host!)!) : "writes made since the snapshot";
         return writes
-            + (newest > revision ? $" (revisions {revision + 1} to at least {newest})" : "")
+            + $" (after revision {revision}{(newest > revision ? $", up to at least {newest}" : "")})"
             + (copy.IsReadable ? "" : ". The restore verifies the member's database before it replaces any data");
     }
 

@@ -30,6 +30,7 @@ internal static class SplitFindings
             $"the hosts run {sides.Count} separate clusters, and a write to one does not reach the others. {Describe(sides)}",
             [.. Choices(facts, sides), .. isSplit ? RestoreAdvice.Of(facts) : []])
         {
+            Members = [.. facts.ReturnedHosts.Select(host => host.Address).Distinct()],
             Hold = new("you must choose between the separate clusters first"),
         };
     }
@@ -129,7 +130,7 @@ internal static class SplitFindings
     {
         string data = hosts.Select(host => host.Data).MaxBy(served => served?.Revision)?.ToString() ?? "an unknown revision";
         string names = string.Join(", ", hosts.Select(host => host.Address).Distinct());
-        return new(names, $"{data}, in the cluster that was declared lost", Members: []);
+        return new(names, $"{data}, on hosts that were given up as lost", Members: []);
     }
 
     /// <param name="Members">Empty for hosts that were declared lost.</param>

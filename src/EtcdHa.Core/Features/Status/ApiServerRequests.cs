@@ -21,9 +21,8 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
     private const string FromCache =
         "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases?resourceVersion=0&fieldSelector=metadata.name=none";
 
-    private const string NoAnswer = "Timeout: kubectl got no answer";
-
-    public bool HasTimedOut => Error?.Split(["Timeout", "timeout", "deadline exceeded"], StringSplitOptions.None).Length > 1;
+    /// <summary>Whether kubectl has reported a timeout, or was ended before it reported anything.</summary>
+    public bool HasTimedOut { get; init; }
 
     public bool IsForbidden => Error?.StartsWith("Error from server (Forbidden)", StringComparison.Ordinal) == true;
 
@@ -76,7 +75,10 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
         Response stored = ResponseTo("local") ?? endpoint;
         string? cacheError = cache?.Text.Contains("(NotFound)", StringComparison.Ordinal) == false ? cache.Error : null;
         bool hasRevision = long.TryParse(cache?.Field("metadata", "resourceVersion"), CultureInfo.InvariantCulture, out long revision);
-        return new(stored.Error ?? cacheError, endpoint.Error, hasRevision ? revision : null, stored.Field("data", "ClusterConfiguration"));
+        return new(stored.Error ?? cacheError, endpoint.Error, hasRevision ? revision : null, stored.Field("data", "ClusterConfiguration"))
+        {
+            HasTimedOut = stored.Error is null ? cacheError is not null && cache!.HasTimedOut : stored.HasTimedOut,
+        };
 
         // kubectl before 1.18 lacks the flag with which it could verify the local API server.
         Response? ResponseTo(string name) => answer.Rows("request", 3).Where(row => row[0] == name && Base64.IsValid(row[2]))
@@ -89,7 +91,12 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
         // The API server needs etcd to know that an object does not exist.
         public string? Error => IsSuccess || Text.Contains("(NotFound): configmaps", StringComparison.Ordinal)
             ? null
-            : TerminalText.Line(Redaction.Line(Text.Length == 0 ? NoAnswer : Text.Split('\n')[^1])).TrimEnd('.');
+            : TerminalText.Line(Redaction.Line(Text.Length == 0 ? "kubectl got no answer in time" : LastLine)).TrimEnd('.');
+
+        public bool HasTimedOut
+            => Text.Length == 0 || LastLine.Split(["Timeout", "timeout", "deadline exceeded"], StringSplitOptions.None).Length > 1;
+
+        private string LastLine => Text.Split('\n')[^1];
 
         public string? Field(string parent, string name)
         {

@@ -40,6 +40,29 @@ public sealed partial class HarmTests
     }
 
     [Fact]
+    public void Only_a_held_cluster_with_a_backup_and_a_working_encryption_key_is_advised_to_delete_a_key()
+    {
+        IEnumerable<string> deleting = Casebook.Cases
+            .Where(one => Planner.NextSteps(ClusterDiagnosis.Of(one.Value())).Any(step => Has(step.Description, "deleterange")))
+            .Select(one => one.Key);
+
+        Assert.Equal(["hold: a Secret is damaged, and a backup exists"], deleting);
+    }
+
+    [Fact]
+    public void An_emptied_cluster_is_stopped_only_if_data_was_lost_and_gets_no_step_that_recreates_objects()
+    {
+        ClusterFacts emptied = Casebook.Cases["kubernetes: the cluster was emptied"]();
+        ControlPlaneCheck forbidden = Casebook.Cases["kubernetes: the administrator has no permissions"]().ControlPlane[0];
+        ClusterFacts facts = emptied with { ControlPlane = [forbidden with { SetUpAt = emptied.ControlPlane[0].SetUpAt }] };
+
+        EtcdAction[] steps = [.. Planner.NextSteps(ClusterDiagnosis.Of(facts))];
+
+        Assert.Equal((EtcdActionKind.Stop, EtcdActionCondition.EarlierDataIsWanted), (steps[0].Kind, steps[0].Condition));
+        Assert.DoesNotContain(steps, step => Has(step.Description, "kubectl"));
+    }
+
+    [Fact]
     public void A_host_of_a_replaced_cluster_is_started_only_if_its_data_is_wanted()
     {
         ClusterFacts facts = HazardCases.All["hazard: the hosts of a replaced cluster are down"]();

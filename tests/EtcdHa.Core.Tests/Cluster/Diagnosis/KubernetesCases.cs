@@ -96,9 +96,14 @@ internal static class KubernetesCases
         ["hold: volumes are not retained"] = () => Held(new() { VolumesAtRisk = 2, UnlistableTypes = [] }),
         ["hold: all volumes are retained"] = () => Held(new() { VolumesAtRisk = 0, UnlistableTypes = [] }),
         ["hold: the API server is down"] = () => Held(new(), Down),
-        ["hold: a Secret is unreadable"] = () => Held(
-            new() { VolumesAtRisk = 0, UnlistableTypes = ["secrets"], Unreadable = [ObjectKey.Below("secrets", "shop/db")!] },
-            Down with { Problem = "informer-sync failed" }),
+        ["hold: a Secret is damaged"] = () => Held(Damaged, Down with { Problem = "informer-sync failed" }),
+        ["hold: a Secret is damaged, and a backup exists"] = () => WithBackup(Held(Damaged)),
+        ["hold: no object under the Secret's encryption key is readable"] = () => WithBackup(Held(Damaged with { WithWorkingKey = [] })),
+        ["kubernetes: a Secret is unreadable outside a hold"] = () => WithBackup(With(Used, Host(Running, Working) with { Objects = Damaged })),
+        ["kubernetes: only another API server can read a Secret"] = () => WithBackup(With(
+            Used, Host(Running, Working) with { Objects = Damaged },
+            Host(Running, Working) with { Host = "cp1", Objects = new() { UnlistableTypes = [], Readable = Damaged.Unreadable } })),
+        ["kubernetes: the cluster was emptied"] = () => Safety.EmptiedClusterTests.Emptied,
         ["hold: the control plane is unknown"] = ()
             => With(Used).WithHosts(host => host with { Operations = [new(OperationKind.ControllerHold)] }),
 
@@ -126,6 +131,17 @@ internal static class KubernetesCases
 
     private static ControlPlaneCheck Host(ApiServerFacts server, ApiServerAnswers? answers)
         => new("cp0", []) { Addresses = [Address], ApiServer = server, Answers = answers };
+
+    private static ListedObjects Damaged
+    {
+        get
+        {
+            ObjectKey[] secret = [ObjectKey.Below("secrets", "shop/db")!];
+            return new() { VolumesAtRisk = 0, UnlistableTypes = ["secrets"], Unreadable = secret, WithWorkingKey = secret };
+        }
+    }
+
+    private static ClusterFacts WithBackup(ClusterFacts facts) => facts with { Backups = [DetailedFacts.Backup(facts, 1)] };
 
     private static ClusterFacts Held(ListedObjects objects, ApiServerAnswers? answers = null)
         => With(Used, Host(Running, answers ?? Working) with { Stopped = [StoppedControlPlane.Held], Objects = objects });

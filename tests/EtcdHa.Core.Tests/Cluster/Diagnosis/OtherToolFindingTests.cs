@@ -142,8 +142,8 @@ public sealed class OtherToolFindingTests
     }
 
     [Theory]
-    [InlineData(EtcdManager.Systemd, "which is renamed")]
-    [InlineData(EtcdManager.EtcdHa, "which is saved as a snapshot")]
+    [InlineData(EtcdManager.Systemd, "is renamed")]
+    [InlineData(EtcdManager.EtcdHa, "is saved as a snapshot")]
     public void A_rollback_promises_a_snapshot_of_the_present_data_only_if_it_takes_one(EtcdManager manager, string promise)
     {
         ModelHost empty = Up with { Trouble = Trouble.StartedEmpty };

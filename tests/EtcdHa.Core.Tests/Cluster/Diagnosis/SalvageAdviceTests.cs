@@ -16,7 +16,7 @@ public sealed class SalvageAdviceTests
     [Theory]
     [InlineData("hold: volumes are not retained", false)]
     [InlineData("hold: the API server is down", false)]
-    [InlineData("hold: a Secret is unreadable", false)]
+    [InlineData("hold: a Secret is damaged", false)]
     [InlineData("hold: all volumes are retained", true)]
     public void The_end_of_the_hold_is_a_question_that_comes_after_the_protecting_steps(string name, bool isOffered)
     {

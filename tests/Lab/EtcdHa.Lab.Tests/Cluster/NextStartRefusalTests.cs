@@ -42,7 +42,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("DataUnavailable", All<EtcdMemberStatus>($"Get-EtcdMember -Member {host.Name}").Single().State.ToString());
         EtcdAction stop = All<EtcdClusterStatus>("Get-EtcdCluster").Single().NextSteps[0];
         Assert.Equal("Stop-EtcdMember", stop.Cmdlet);
-        Assert.Contains("mount -- /var/lib/etcd", stop.Afterwards, StringComparison.Ordinal);
+        Assert.Contains("how to mount the disk", stop.Afterwards, StringComparison.Ordinal);
         Assert.Contains(
             Run($"$topology | Test-EtcdHost -Member {host.Name} -StagingPath $staging").As<EtcdHostCheck>(),
             row => row is { Check: EtcdHostCheckKind.DataDirectory, Severity: EtcdCheckSeverity.Error });

@@ -28,5 +28,6 @@ public sealed class EncryptionKeyTests
 
         Assert.Contains(status.Findings, finding => finding.Id == EtcdFindingId.ObjectsUnreadable);
         Assert.Contains("/registry/secrets/default/", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("deleterange", text, StringComparison.Ordinal);
     }
 }

@@ -78,13 +78,20 @@ public sealed class ExternalOutageTests
             Answers = EtcdActionCondition.DataIsUnwanted | EtcdActionCondition.ControlPlaneIsOfThisCluster,
         };
 
-        _member.Root($"""
+        string etcdctl = $"""
             pki=/etc/kubernetes/pki/etcd
             nsenter -t "$(pgrep -x etcd)" -m -r /usr/local/bin/etcdctl --cacert $pki/ca.crt --cert $pki/peer.crt --key $pki/peer.key \
-                --endpoints https://{_member.Address}:2379 put /registry/configmaps/default/bad garbage
-            sleep 3
-            """);
-        Assert.Equal([ObjectsUnreadable], rescuer.Rescue());
+                --endpoints https://{_member.Address}:2379
+            """;
+        _member.Root($"{etcdctl} put /registry/configmaps/default/bad garbage; sleep 3");
+
+        // Outside the hold after a salvage, only the runbook leads to the deletion.
+        KubernetesOperator reader = new(lab.Folder, _controlPlane)
+        {
+            Answers = EtcdActionCondition.ControlPlaneIsOfThisCluster,
+            ByHand = () => _member.Root($"{etcdctl} del /registry/configmaps/default/bad; sleep 70", timeoutSec: 120),
+        };
+        Assert.Equal([ObjectsUnreadable], reader.Rescue());
 
         _controlPlane.Root($"sed s/:2379/:9/ {ApiServer.Manifest} > {ApiServer.Manifest}.bak; systemctl restart kubelet; {KillApiServer}");
         Assert.Equal([ApiServerNotReady], rescuer.Rescue());
