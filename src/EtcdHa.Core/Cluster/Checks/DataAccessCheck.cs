@@ -34,7 +34,7 @@ internal sealed class DataAccessCheck : IHostCheck
         {
             CheckResult error = Error(
                 Kind, $"{directory} is on a read-only file system",
-                "A disk error can cause that, so read dmesg first. If the disk is intact, mount it again.");
+                "Check dmesg for disk errors. If the disk is intact, make the file system writable again.");
             CommandLine[] remount = ShellSteps.Sudo(Effect.ChangesHost, $"mount -o remount,rw {PosixShell.Word(mount)}");
             return [error with { Commands = remount, Value = EtcdFindingId.DiskReadOnly }];
         }

@@ -99,7 +99,7 @@ internal static class BackupFindings
     private static Finding OfCopy(ClusterFacts facts, EtcdBackupScheduleHost host) => new Finding(
         BackupNotCopied, Warning, host.Member.Name, $"the host cannot copy its backups to other storage: {host.CopyError}",
         FollowUps.RetryBackupCopy(facts.Commands),
-        Proposals.Manual(Effect.ChangesHost, "Or fix the cause, and wait. The backup timer retries the copy at its next run."));
+        Proposals.Manual(Effect.ChangesHost, "Without that command, the backup timer retries the copy at its next run."));
 
     private static Finding OfSchedule(ClusterFacts facts, EtcdBackupSchedule schedule)
     {

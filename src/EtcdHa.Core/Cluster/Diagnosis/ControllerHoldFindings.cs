@@ -26,7 +26,8 @@ internal static class ControllerHoldFindings
         ControlPlaneCheck host = ApiServerFindings.Listing(held) ?? held[0];
         string patch = $"{ShellSteps.Kubectl} patch -p \"spec: {{persistentVolumeReclaimPolicy: Retain}}\"";
         Proposal retain = Proposals.Shell(
-            "Set all volumes to Retain, so that a lost claim cannot cost its storage. Note their present policies.", [host],
+            "Set all PersistentVolumes to Retain, so that none is deleted if its claim is missing. Note their present policies.",
+            [host],
             ShellSteps.Sudo(
                 Effect.ChangesObjects, $"{ShellSteps.Kubectl} get pv",
                 ShellSteps.Shell($"{ShellSteps.Kubectl} get pv -o name | xargs -r {patch}")));
@@ -59,7 +60,8 @@ internal static class ControllerHoldFindings
 
     private static Proposal End(ClusterFacts facts, ControlPlaneCheck[] held)
     {
-        Proposal end = Proposals.Shell("End the hold.", held, ShellSteps.Sudo(Effect.StartsControlPlane, ShellSteps.Shell(Pods.ManualStart)));
+        Proposal end = Proposals.Shell(
+            $"End the hold: start {Pods} again.", held, ShellSteps.Sudo(Effect.StartsControlPlane, ShellSteps.Shell(Pods.ManualStart)));
         if (Recording(facts) is [_, ..] members)
         {
             string endRecord = OperationRecord.EndScript(OperationKind.ControllerHold);

@@ -141,7 +141,7 @@ internal static class DataFindings
 
             Proposal recoverAll = recover.With("KeepRevision", "1") with
             {
-                Description = "Delete unneeded objects one by one, because deleting a namespace needs a write. Then discard all history.",
+                Description = "Delete unneeded objects one by one, because no namespace can be deleted now. Then discard all history.",
             };
             bool isConsistent = facts.Comparison.Count > 0 && facts.Comparison.All(r => r.State == EtcdDataState.Consistent);
             Proposal[] proposals = alarm switch

@@ -80,12 +80,14 @@ internal static class DiskErrorFindings
     {
         if (disk is not { Type: "ext3" or "ext4", MountPoint: not ("/" or "/var" or "/var/lib") })
         {
-            return ShellSteps.Step(
-                Effect.ChangesHost, "Reboot the host. If the error stays, repair the file system from a rescue system:", "systemctl reboot");
+            return ShellSteps.Step(Effect.ChangesHost, "Reboot the host:", "systemctl reboot")
+                + "If the error stays, repair the file system from a rescue system.";
         }
 
         return ShellSteps.Step(
-            Effect.ChangesHost, "Check the file system. If it is busy, reboot the host instead:",
-            $"umount -- {Word(disk.MountPoint)}", $"e2fsck -f -p -- {Word(disk.Device)}", $"mount -- {Word(disk.MountPoint)}");
+            Effect.ChangesHost,
+            "If the disk itself is failing, first copy it with ddrescue. Then check the file system. If umount fails, reboot the host:",
+            ShellSteps.Shell($"umount -- {Word(disk.MountPoint)} && e2fsck -f -p -- {Word(disk.Device)}"),
+            $"mount -- {Word(disk.MountPoint)}");
     }
 }

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
@@ -179,7 +180,12 @@ internal static class EffectRule
             ? ShellSteps.Step(Effect.StopsEtcd, ShellSteps.OnHosts, Proposals.MoveManifestAside)
             : facts.Commands.StopCommands(unfit);
         Message remedy = rest.HasCommands ? step.Description + " " + rest : step.Description;
-        return step with { Description = "First keep etcd from starting with its present data.", Instructions = disable + remedy };
+        if (hasPod && step.Has(Effect.CorrectsSettings))
+        {
+            remedy = $"The manifest is then {MemberSteps.StoppedManifestPath}, so edit it there. " + remedy;
+        }
+
+        return step with { Description = "First prevent etcd from starting.", Instructions = disable + remedy };
     }
 
     private static string? NextStartRefusal(ClusterFacts facts, Proposal step, HostFacts host)

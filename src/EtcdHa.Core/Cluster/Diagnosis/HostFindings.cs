@@ -55,7 +55,7 @@ internal static class HostFindings
         EtcdMember[] members = [.. facts.Members
             .Where(h => h.Etcd.NextStart?[InitialClusterState.Flag] == InitialClusterState.New).Select(h => h.Member)];
         bool canDisable = facts.IsComplete && facts.Topology.ManagedBy == EtcdManager.EtcdHa;
-        if (members.Length == 0 || !canDisable || facts.NeedsRollback)
+        if (members.Length == 0 || !canDisable || facts.NeedsRollback || DataComparison.Divergent(facts.Comparison).Any())
         {
             yield break;
         }
@@ -86,7 +86,7 @@ internal static class HostFindings
             Proposal[] remedy = [.. ErrorProposals.Resolve(facts, danger, member)];
             yield return new Finding(
                 DangerousSetting, Warning, member.Name, danger.MessageWithout(member.Name),
-                danger.Id == EtcdError.ForceNewClusterSet ? [Reinstall().OrElse(remedy[0])] : remedy);
+                danger.Id == EtcdError.ForceNewClusterSet ? [Reinstall().When(isManaged).OrElse(remedy[0])] : remedy);
         }
 
         bool changesData = host is { Etcd: { IsRunning: true, Manifest: { } manifest, KeepsDataInContainer: false }, OtherEtcdManifests: [] }

@@ -55,8 +55,8 @@ internal static class KubeadmConfigFindings
                 && StartVerdict.HasUsableData(facts, host.Member);
             IEnumerable<string> differences = ignored.Take(MaxFlags).Select(flag => flag.Name == InitialCluster
                 ? $"--{InitialCluster} lacks {string.Join(", ", MissingPeers(facts, flag.Value, settings))}"
-                : $"--{flag.Name} is {Redaction.Value(flag.Name, settings[flag.Name] ?? "not set")}, "
-                    + $"not {Redaction.Value(flag.Name, flag.Value)}");
+                : $"--{flag.Name} is {Redaction.Value(flag.Name, flag.Value)} there, "
+                    + $"but {Redaction.Value(flag.Name, settings[flag.Name] ?? "not set")} in etcd");
             string more = ignored.Length > MaxFlags ? $"; and {ignored.Length - MaxFlags} more" : "";
             if (ignored.Length > 0)
             {

@@ -31,11 +31,15 @@ internal static class MountFindings
             : "etcd has the current data elsewhere, which a mount would hide";
         Proposal giveUp = Proposals.Manual(
             Effect.ChangesHost,
-            $"Remove the entry from {sources}. Get-EtcdCluster then shows the next steps. Mount a new disk only while etcd has no data there.",
-            members);
+            $"Remove the disk's entry from {sources}, and run Get-EtcdCluster again.", members);
 
         // The data below the mount point may be the only current data.
         bool mayHaveCurrentData = active.Length == 0 && facts.WithOnlyCopy([.. empty.Select(host => host.Member)]).Any();
+        if (mayHaveCurrentData)
+        {
+            meaning = "The disk may have the cluster's data, but etcd has also written data without it, which a mount would hide";
+        }
+
         giveUp = giveUp.If(mayHaveCurrentData ? Questions.DiskDataIsUnwanted : Questions.CauseRemains);
         yield return new(
             EtcdFindingId.MemberDataUnavailable, EtcdFindingSeverity.Critical, null,

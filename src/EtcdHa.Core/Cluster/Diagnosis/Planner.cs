@@ -153,8 +153,10 @@ internal static class Planner
         EtcdMember[] unlisted = [.. step.Members.Intersect(facts.ListVerdict.InDoubtWith(HostContent.Unreachable))];
         if (step.Kind == EtcdActionKind.Reconnect && unlisted.Length > 0)
         {
-            step = step.If(Questions.UnlistedDataIsWanted.About(Proposals.Names(unlisted)))
-                .Noting("Stop the running members first, or two clusters may accept writes.");
+            step = step.If(Questions.UnlistedDataIsWanted.About(Proposals.Names(unlisted))) with
+            {
+                Description = "First stop the running members, or two clusters may accept writes. " + step.Description,
+            };
         }
         else if (step.Kind == EtcdActionKind.Reconnect && facts.Break is not null)
         {

@@ -191,9 +191,9 @@ internal sealed class Proposals(ClusterFacts facts)
 
     public Proposal SupplySettings(EtcdMember member)
     {
-        const string ByHand = "check the etcd version, dataDir and extraArgs in the topology file, and remove unknownSettings.";
+        const string ByHand = "set the etcd version, dataDir and extraArgs in the topology file, and delete unknownSettings there.";
         return facts.HostOf(member)?.Etcd.NextStart is null
-            ? Manual(Effect.Reads, $"To supply the settings, {ByHand}")
+            ? Manual(Effect.Reads, $"Because the manifest is missing, {ByHand}")
             : Refresh() with
             {
                 Description = "When the manifest is correct, read it again.",
@@ -487,7 +487,7 @@ internal sealed class Proposals(ClusterFacts facts)
     /// <summary>Returns the command that ends a break without a restore.</summary>
     public Proposal KeepData()
     {
-        Proposal keep = new("Keep the present data. All backups stay.", "Confirm-EtcdClusterData")
+        Proposal keep = new("Accept the present data. No backup is deleted.", "Confirm-EtcdClusterData")
         {
             Arguments = [("ClusterName", Topology.ToString())],
             Request = new KeepDataRequest(Topology.Members, facts.Backups ?? [], facts.Snapshots),

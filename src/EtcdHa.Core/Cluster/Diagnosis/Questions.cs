@@ -87,7 +87,7 @@ internal static class Questions
     public static readonly Question ClusterReplacesOther =
         new(Answer.SnapshotIsOfThisCluster, "this cluster is meant to replace the cluster {0}, whose members were at {1}");
     public static readonly Question SnapshotIsOfThisCluster =
-        new(Answer.SnapshotIsOfThisCluster, "the snapshot of the members at {0} is from this cluster, not from a copy");
+        new(Answer.SnapshotIsOfThisCluster, "the snapshot is from this cluster, not from a test copy (its members were at {0})");
 
     public static readonly Question OutageIsAcceptable = new(Answer.OutageIsAcceptable, "an outage is acceptable");
 
@@ -99,7 +99,7 @@ internal static class Questions
     public static readonly Question DiskDataIsUnwanted = new(Answer.PresentDataIsWanted, "etcd should go on without that disk");
     public static readonly Question ManifestIsCorrect = new(Answer.PresentDataIsWanted, "{0} has the correct settings");
     public static readonly Question PresentDataIsCorrect =
-        new(Answer.PresentDataIsWanted, "the data that the cluster serves now ({0}) is correct");
+        new(Answer.PresentDataIsWanted, "you have checked that the data that the cluster serves now ({0}) is correct");
     public static readonly Question DataAfterBreakIsWanted =
         new(Answer.PresentDataIsWanted, "you need the data from after the cluster went back in time or started empty");
 
@@ -146,7 +146,7 @@ internal static class Questions
 
     public static readonly Question ObjectsAreReviewed = new(
         Answer.ObjectsAreReviewed,
-        "all volumes are retained, and you have reviewed the objects that the restore names as at risk, also with -Rollback -WhatIf");
+        "you have reviewed the objects at risk, which the restore lists again with -Rollback -WhatIf");
 
     public static readonly Question OlderBackupExists = new(Answer.OlderBackupExists, "you have an older backup");
 

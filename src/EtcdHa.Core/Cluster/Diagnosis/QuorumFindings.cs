@@ -54,7 +54,7 @@ internal static class QuorumFindings
         // Unless these members serve their data, the other nodes may have it.
         yield return new Finding(
             MemberListGuessed, canConfirm && !isEmpty && !facts.MayHaveLostData ? Warning : Critical, null,
-            $"the member list may lack members besides {Proposals.Names(facts.Topology.Members)}, because {reason}"
+            $"the cluster may have more members than {Proposals.Names(facts.Topology.Members)}, because {reason}"
                 + (isEmpty ? ". The cluster in the topology runs, but has no data" : ""),
             alone.Select(facts.Commands.IfNoOtherMember).Prepend(facts.Commands.ImportFromOtherNode()));
     }
@@ -98,7 +98,7 @@ internal static class QuorumFindings
         IEnumerable<Proposal> restore = facts.Copies.Where(copy => copy is { Kind: EtcdDataCopyKind.Member, Problem: null }).Take(1)
             .Select(best => facts.Commands.RollBackTo(best.Host!).If(Questions.WritesKeepFailing));
         yield return new(
-            WritesTimeOut, Critical, null, "each member that answers reads times out on a request that is committed like a write",
+            WritesTimeOut, Critical, null, "reads work, but writes time out on every member",
             restore.Prepend(Proposals.Measure));
     }
 
@@ -192,6 +192,7 @@ internal static class QuorumFindings
         if (!seesAllHosts || restores.Length > 0)
         {
             install = install.If(Questions.NeverInstalled);
+            evidence += restores.Length > 0 ? ", but a snapshot may have its earlier data" : "";
         }
 
         return new(NotInstalled, Critical, null, evidence, restores.Prepend(install));

@@ -47,7 +47,7 @@ internal static class SplitFindings
         Side[] sides = [SideOf(facts, unremoved), SideOf(facts, [.. facts.Topology.Members.Where(facts.IsHealthy)])];
         yield return new(
             EtcdFindingId.MemberDataNewer, Critical, null,
-            $"the running cluster has other data, because it neither lists nor has removed these members. {Describe(sides)}",
+            $"the running members form a separate cluster, which has never had these members. {Describe(sides)}",
             Choices(facts, sides))
         {
             Members = [.. unremoved.Select(member => member.Name)],

@@ -12,6 +12,9 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
     private const int LabelWidth = 9;
     private const int MaxCopies = 6;
 
+    // The operator needs the list of the copies to answer these questions.
+    private const EtcdActionCondition AboutCopies = EtcdActionCondition.NoNewerCopyExists | EtcdActionCondition.EarlierDataIsWanted;
+
     private readonly ClusterFacts? _facts = cluster.Facts as ClusterFacts;
     private readonly EtcdFinding[] _problems = [.. cluster.Findings.Where(finding => finding.IsProblem)];
     private readonly List<string> _leftOut = [];
@@ -94,7 +97,7 @@ internal sealed class StatusView(EtcdClusterStatus cluster, bool isComplete)
     {
         bool isChoice = _problems.Where(finding => finding.CausedBy is null).SelectMany(finding => finding.Actions)
             .Any(action => action is { Kind: EtcdActionKind.Restore or EtcdActionKind.FetchCopy, Timing: not EtcdActionTiming.Later });
-        isChoice |= Fixes.Concat(WayOut()).Any(step => step.Condition.HasFlag(EtcdActionCondition.NoNewerCopyExists));
+        isChoice |= Fixes.Concat(WayOut()).Any(step => (step.Condition & AboutCopies) != 0);
         bool hasStrangers = _problems.Any(finding => finding.Id == EtcdFindingId.BackupMissing)
             && _facts?.Copies.Any(copy => copy is { Kind: EtcdDataCopyKind.File, Relation: Relation.Unknown }) == true;
         if (!isComplete && !isChoice && !hasStrangers)
