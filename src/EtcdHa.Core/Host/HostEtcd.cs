@@ -134,7 +134,7 @@ internal sealed record HostEtcd(
     /// <summary>Returns the host path of a manifest's data directory; null if the manifest is invalid or does not show it.</summary>
     public string? DataDirectoryOf(string manifest) => (this with { Manifest = manifest }).NextStart?["data-dir"];
 
-    /// <summary>Checks whether a manifest has the data directory that etcd has open, or else the topology's. True if it names none.</summary>
+    /// <summary>Checks whether a manifest has the data that etcd has open, or else the topology's. True if it names none.</summary>
     public bool KeepsItsData(string manifest, EtcdTopology topology)
     {
         if (DataDirectoryOf(manifest) is not { } next || next.Contains('$', StringComparison.Ordinal))
@@ -159,7 +159,8 @@ internal sealed record HostEtcd(
             return false;
         }
 
-        return EtcdCommandLine.Flags(command).ToHashSet().SetEquals(EtcdCommandLine.Flags(etcd.Arguments)) && KeepsItsData(manifest, topology);
+        return EtcdCommandLine.Flags(command).ToHashSet().SetEquals(EtcdCommandLine.Flags(etcd.Arguments))
+            && KeepsItsData(manifest, topology);
     }
 
     public static HostQuery<HostEtcd> Query(EtcdTopology topology, EtcdMember member)

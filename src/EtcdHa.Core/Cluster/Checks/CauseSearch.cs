@@ -232,7 +232,8 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         select new HostCause(
             PeerCertificateRejected, host.Member,
             $"its peer certificate is rejected by {string.Join(", ", rejections.Select(r => r.Member))}: {rejections[0].Error}",
-            Effect.ReplacesKeys, $"Issue a peer certificate for {host.Member} that the cluster's CA signs, with the host's address as a SAN.")
+            Effect.ReplacesKeys,
+            $"Issue a peer certificate for {host.Member} that the cluster's CA signs, with the host's address as a SAN.")
         {
             Stops = [host.Member.Name],
             NewAddress = host.Addresses.Except([host.Member.Address])

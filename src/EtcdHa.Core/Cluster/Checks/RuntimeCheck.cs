@@ -151,8 +151,8 @@ internal sealed class RuntimeCheck : IHostCheck
             string remedy = subject.Kind == HostKind.Dedicated
                 ? $"Run Install-EtcdKubeletService to switch the kubelet to the {driver} cgroup driver. "
                     + $"Or select the {kubelet.CgroupDriver} driver in {runtime.DriverSetting} and restart the container runtime."
-                : $"Give both the same driver. The runtime's is in {runtime.DriverSetting}. If you change the kubelet's, also set it in the "
-                    + "kubelet-config ConfigMap, if all nodes use that driver.";
+                : $"Give both the same driver. The runtime's is in {runtime.DriverSetting}. If you change the kubelet's, also set it in "
+                    + "the kubelet-config ConfigMap, if all nodes use that driver.";
             CheckResult error = Error(
                 Kind, $"the kubelet is configured for the {kubelet.CgroupDriver} cgroup driver, but {runtime.Runtime} uses {driver}",
                 remedy);

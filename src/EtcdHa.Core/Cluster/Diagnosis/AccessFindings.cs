@@ -47,7 +47,8 @@ internal static class AccessFindings
         select new Finding(
             HostLocked, Info, null,
             $"the hosts are locked by {RunText.Describe(holder)}",
-            Proposals.Manual(Effect.Reads, "Wait until that command has finished. The locks of a command that was killed expire within a minute."),
+            Proposals.Manual(
+                Effect.Reads, "Wait until that command has finished. The locks of a command that was killed expire within a minute."),
             Unlock(facts).If(Questions.LocksRemain));
 
     private static Proposal Unlock(ClusterFacts facts)

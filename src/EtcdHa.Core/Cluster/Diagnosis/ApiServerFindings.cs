@@ -6,7 +6,6 @@ using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Transport.Shell;
-using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -74,7 +73,8 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             "Compare the file in --encryption-provider-config on all control plane hosts. Each needs every key that has been used. "
                 + "Replace no key, and delete no object. See \"kubectl cannot list one resource type\" in about_EtcdHa_Troubleshooting.");
         yield return new(
-            ObjectsUnreadable, Critical, null, $"the API server cannot read {string.Join("; ", keys.Select(key => WithReaders(facts, key)))}",
+            ObjectsUnreadable, Critical, null,
+            $"the API server cannot read {string.Join("; ", keys.Select(key => WithReaders(facts, key)))}",
             compare.When(damaged.Length < keys.Length), Delete(facts, damaged))
         {
             Members = [.. failing.Select(host => host.Host)],
@@ -88,7 +88,8 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     // An API server that was not asked may be the one that has the key.
     private static bool IsDamaged(ClusterFacts facts, ObjectKey key) => facts.UnlistedApiServers.Count == 0
-        && facts.ControlPlane.Where(host => host.ApiServer?.Exists != false).All(host => host.Objects?.WithWorkingKey.Contains(key) == true);
+        && facts.ControlPlane.Where(host => host.ApiServer?.Exists != false)
+        .All(host => host.Objects?.WithWorkingKey.Contains(key) == true);
 
     private static string WithReaders(ClusterFacts facts, ObjectKey key)
     {
@@ -106,7 +107,8 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             select $"curl -fsS {ShellSteps.TlsOptions(facts.Topology, member)} -d {PosixShell.Quote(request)} "
                 + PosixShell.Word(member.ListenClientUrl(facts.Topology) + "/v3/kv/deleterange");
         return Proposals.Shell(Effect.DeletesKeys, "Delete the damaged values from etcd.", [member], commands).When(keys.Length > 0)
-            .Discarding($"{string.Join(", ", keys.AsEnumerable())}, unless you have an older backup or the manifests", Questions.HasEarlierKeys);
+            .Discarding(
+                $"{string.Join(", ", keys.AsEnumerable())}, unless you have an older backup or the manifests", Questions.HasEarlierKeys);
     }
 
     // A lease outlives its API server by up to 15 seconds, so it counts only where no answer contradicts it.
@@ -223,8 +225,10 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         {
             yield return OfExpiry() ?? new(
                 ApiServerNotReady, Warning, host.Host, $"the API server works, but kubectl with admin.conf does not: {error}",
-                Proposals.Manual(Effect.Reads, $"Check {KubeadmNode.Folder}/admin.conf on {host.Host}, and the load balancer, virtual IP address or DNS "
-                    + "name of its server."));
+                Proposals.Manual(
+                    Effect.Reads,
+                    $"Check {KubeadmNode.Folder}/admin.conf on {host.Host}, and the load balancer, virtual IP address or DNS "
+                        + "name of its server."));
         }
 
         if (!host.IsListed)
@@ -325,8 +329,10 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         ApiServerEndpoint first = Answers.Endpoints.MaxBy(endpoint => endpoint.Member is { } member && facts.IsHealthy(member))!;
         return Broken(
             $"its host cannot connect to any endpoint ({first.Url}: {first.Error})",
-            Proposals.Manual(Effect.ChangesHost, $"Allow connections from {host.Host} to {Endpoints} in all firewalls. etcd must listen there, and its server "
-                + "certificate must have that name or address as a SAN."));
+            Proposals.Manual(
+                Effect.ChangesHost,
+                $"Allow connections from {host.Host} to {Endpoints} in all firewalls. etcd must listen there, and its server "
+                    + "certificate must have that name or address as a SAN."));
     }
 
     private Finding? OfCertificates()

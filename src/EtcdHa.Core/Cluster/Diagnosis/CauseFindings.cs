@@ -5,7 +5,6 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host;
-using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -65,7 +64,8 @@ internal static class CauseFindings
         Proposal byHand = Proposals.Manual(cause.Effects, cause.Remedy, member) with { Instructions = ShellSteps.Run(cause.Commands) };
         HostFacts? host = facts.HostOf(member);
         bool isDedicated = host is not null && HostKind.Of(facts.Topology) == HostKind.Dedicated;
-        Proposal configure = Proposals.StartKubelet(member) with { Description = $"Configure and start the kubelet on {ShellSteps.Hosts}." };
+        Proposal configure =
+            Proposals.StartKubelet(member) with { Description = $"Configure and start the kubelet on {ShellSteps.Hosts}." };
 
         // An etcd that keeps being stopped may be running again when the command starts.
         if (cause.Id == CgroupDriverMismatch && facts.Topology.Members.Count < 3)
@@ -121,7 +121,8 @@ internal static class CauseFindings
         EtcdMember member = cause.Member;
         string address = cause.NewAddress ?? member.Address;
         Proposal change = facts.Topology.Members.Count == 1 && HostKind.Of(facts.Topology) == HostKind.KubernetesNode
-            ? Proposals.Shell("Move the node to its new address.", [member], new KubeadmInstructions(facts).ChangeOnlyAddress(member, address))
+            ? Proposals.Shell("Move the node to its new address.", [member], new KubeadmInstructions(facts)
+                .ChangeOnlyAddress(member, address))
             : facts.Commands.Repair(member, (object?)cause.NewAddress ?? Proposals.NewHost);
 
         // The host has been changed already, and only the topology or etcd's member list has the old address.

@@ -1,7 +1,6 @@
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
-using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -35,7 +34,8 @@ internal static class ControllerHoldFindings
             Effect.ChangesObjects,
             "Bring back the missing claims, owners and other objects with Compare-EtcdSnapshot and Restore-EtcdObject. That does not "
                 + "start the controllers.").If(Questions.OlderBackupExists);
-        Proposal stop = Proposals.Shell("Stop them there too.", free, ShellSteps.Sudo(Effect.ChangesHost, ShellSteps.Shell(Pods.ManualStop)))
+        Proposal stop =
+            Proposals.Shell("Stop them there too.", free, ShellSteps.Sudo(Effect.ChangesHost, ShellSteps.Shell(Pods.ManualStop)))
             .If(Questions.HoldWasNotEnded).When(free.Length > 0);
         Proposal[] protecting = [retain.When(host.Objects?.VolumesAtRisk != 0), fill];
         string? outage = facts.HasQuorum && !UnfinishedRule.IsRestoring(facts) ? null : "etcd must serve the restored data first";

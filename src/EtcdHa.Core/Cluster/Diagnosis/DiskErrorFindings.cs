@@ -3,7 +3,6 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host.DataDirectory;
 using static EtcdHa.Core.Transport.Shell.PosixShell;
-using static EtcdHa.EtcdActionCondition;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 

@@ -75,7 +75,8 @@ internal static class DriftFindings
             Proposals.FindCause(host.Member),
             facts.Commands.OnCluster("Upgrade the other members too.", "Update-EtcdCluster", ClusterOperation.Upgrade)
                 .With("EtcdVersion", $"{host.Version}").If(Questions.MemberWasUpgraded.About(host.Member)),
-            Proposals.Manual(Effect.CorrectsSettings, $"Set the image in {MemberSteps.ManifestPath} on {host.Member} to {image}.", host.Member)
+            Proposals.Manual(
+                Effect.CorrectsSettings, $"Set the image in {MemberSteps.ManifestPath} on {host.Member} to {image}.", host.Member)
                 .If(Questions.ChangeIsUnwanted),
         ];
     }

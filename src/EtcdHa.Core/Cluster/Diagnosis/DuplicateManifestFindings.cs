@@ -68,7 +68,8 @@ internal static class DuplicateManifestFindings
     {
         IEnumerable<string> others = host.OtherEtcdManifests.Select(file => file.Path).Append(MemberSteps.ManifestPath);
         string aside = $"mv --backup=numbered -t {KubeadmNode.Folder} -- {string.Join(' ', others.Except([kept.Path]).Select(Word))}";
-        string[] moves = kept.Path == MemberSteps.ManifestPath ? [aside] : [aside, $"mv -n -- {Word(kept.Path)} {MemberSteps.ManifestPath}"];
+        string[] moves =
+            kept.Path == MemberSteps.ManifestPath ? [aside] : [aside, $"mv -n -- {Word(kept.Path)} {MemberSteps.ManifestPath}"];
         string task = kept.Path == MemberSteps.ManifestPath
             ? "Keep only etcd.yaml in the manifest folder."
             : $"Keep only {NameOf(kept)} in the manifest folder, under the name etcd.yaml.";

@@ -1,8 +1,6 @@
 using EtcdHa.Core.Cluster.Managers;
-using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 

@@ -89,11 +89,12 @@ internal static class HostFindings
                 danger.Id == EtcdError.ForceNewClusterSet ? [Reinstall().When(isManaged).OrElse(remedy[0])] : remedy);
         }
 
-        bool changesData = host is { Etcd: { IsRunning: true, Manifest: { } manifest, KeepsDataInContainer: false }, OtherEtcdManifests: [] }
-            && !host.Etcd.KeepsItsData(manifest, facts.Topology);
-        if (changesData && !isManaged && host.Etcd.MissingMount is null)
+        bool hasOtherFinding = isManaged || host.OtherEtcdManifests.Count > 0 || host.Etcd.KeepsDataInContainer
+            || host.Etcd.MissingMount is not null;
+        if (!hasOtherFinding && host.Etcd is { IsRunning: true, Manifest: { } manifest }
+            && !host.Etcd.KeepsItsData(manifest, facts.Topology))
         {
-            string next = host.Etcd.DataDirectoryOf(host.Etcd.Manifest!)!;
+            string next = host.Etcd.DataDirectoryOf(manifest)!;
             string task = $"In {MemberSteps.ManifestPath} on {member}, set the hostPath of the data volume back to the directory in use.";
             yield return new Finding(
                 DangerousSetting, Warning, member.Name, $"etcd does not use the data in {next}, but its manifest would start it from there",

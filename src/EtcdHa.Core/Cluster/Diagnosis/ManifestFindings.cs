@@ -103,6 +103,7 @@ internal static class ManifestFindings
                 $"{MemberSteps.ManifestPath} is not a valid manifest, so etcd cannot start again",
                 Proposals.Manual(
                     Effect.CorrectsSettings,
-                    $"Correct that file on {ShellSteps.Hosts}, and keep its data directory. Do not leave a copy in its folder.", host.Member))
+                    $"Correct that file on {ShellSteps.Hosts}, and keep its data directory. Do not leave a copy in its folder.",
+                    host.Member))
             : null;
 }

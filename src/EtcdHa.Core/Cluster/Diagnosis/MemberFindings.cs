@@ -5,7 +5,6 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
-using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -249,7 +248,8 @@ internal static class MemberFindings
         }
 
         bool hangs = host.Etcd.IsRunning && facts.View.Find(member) is { Health.HasHandshakeTimedOut: true };
-        return [start, Proposals.Restart(member).When(hangs).If(Questions.MemberStaysSilent.About(member)), .. IfDamaged(facts, member, start)];
+        return [start, Proposals.Restart(member).When(hangs)
+            .If(Questions.MemberStaysSilent.About(member)), .. IfDamaged(facts, member, start)];
     }
 
     private static IEnumerable<Proposal> IfDamaged(ClusterFacts facts, EtcdMember member, Proposal start)
@@ -434,7 +434,8 @@ internal static class MemberFindings
             return remove;
         }
 
-        Message reset = ShellSteps.Step(Effect.DeletesData, $"Then reset the node that tried to join. Only on {address}, run:", "kubeadm reset");
+        Message reset =
+            ShellSteps.Step(Effect.DeletesData, $"Then reset the node that tried to join. Only on {address}, run:", "kubeadm reset");
         return remove with
         {
             Sequel = ShellSteps.WithCopy(reset, facts.Topology)

@@ -1,7 +1,5 @@
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdActionCondition;
 

@@ -50,7 +50,8 @@ internal sealed class Proposals(ClusterFacts facts)
     public static Proposal Shell(string description, IReadOnlyList<ControlPlaneCheck> hosts, params IEnumerable<CommandLine> commands)
     {
         string names = string.Join(", ", hosts.Select(host => host.Host));
-        return Shell(description, [.. hosts.Select(host => host.Member).OfType<EtcdMember>()], ShellSteps.Step($"On {names}, run:", commands));
+        return Shell(
+            description, [.. hosts.Select(host => host.Member).OfType<EtcdMember>()], ShellSteps.Step($"On {names}, run:", commands));
     }
 
     public static Proposal Inspect(string description, string cmdlet) => new(description, cmdlet) { Kind = EtcdActionKind.Inspect };
@@ -59,7 +60,8 @@ internal sealed class Proposals(ClusterFacts facts)
 
     /// <summary>Returns the first step for a host that alone differs from the others.</summary>
     public static Proposal FindCause(EtcdMember member)
-        => Manual(Effect.Reads, $"Find out who has changed the host of {member}. If it was nobody in your team, see about_EtcdHa_BreakIn.", member);
+        => Manual(Effect.Reads, $"Find out who has changed the host of {member}. If it was nobody in your team, see about_EtcdHa_BreakIn.",
+            member);
 
     public static string HostsOf(IReadOnlyList<EtcdMember> members) => $"the {(members.Count == 1 ? "host" : "hosts")} of {Names(members)}";
 

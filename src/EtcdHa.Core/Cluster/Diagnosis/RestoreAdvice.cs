@@ -1,4 +1,3 @@
-using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host.DataDirectory;

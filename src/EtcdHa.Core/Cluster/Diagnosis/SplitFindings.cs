@@ -1,8 +1,6 @@
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -21,16 +19,17 @@ internal static class SplitFindings
         }
 
         // A side that a restore has made from the other one is probably the cluster now.
+        string[] lost = [.. facts.ReturnedHosts.Select(host => host.Address).Distinct()];
         List<Side> sides = isSplit
             ? [.. facts.Sides.OrderBy(side => !IsRestored(facts, side)).Select(side => SideOf(facts, side))]
-            : [SideOf(facts, [.. facts.Topology.Members.Where(member => !facts.ReturnedHosts.Any(host => host.Address == member.Address))])];
+            : [SideOf(facts, [.. facts.Topology.Members.Where(member => !lost.Contains(member.Address))])];
         sides.AddRange(facts.ReturnedHosts.GroupBy(host => host.ClusterId).Select(SideOf));
         yield return new(
             EtcdFindingId.SeparateClusters, Critical, null,
             $"the hosts run {sides.Count} separate clusters, and a write to one does not reach the others. {Describe(sides)}",
             [.. Choices(facts, sides), .. isSplit ? RestoreAdvice.Of(facts) : []])
         {
-            Members = [.. facts.ReturnedHosts.Select(host => host.Address).Distinct()],
+            Members = lost,
             Hold = new("you must choose between the separate clusters first"),
         };
     }

@@ -6,7 +6,6 @@ using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Transport.Shell;
-using static EtcdHa.EtcdActionCondition;
 using static EtcdHa.EtcdFindingSeverity;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
@@ -203,7 +202,8 @@ internal sealed class UnfinishedRestore(ClusterFacts facts, HostFacts[] marked)
         }
 
         // The cluster went on accepting writes between the snapshot and its stop.
-        DataCopy? saved = facts.Copies.FirstOrDefault(copy => copy is { Host: null, Snapshot: not null } && Path.GetFileName(copy.Path) == name);
+        DataCopy? saved =
+            facts.Copies.FirstOrDefault(copy => copy is { Host: null, Snapshot: not null } && Path.GetFileName(copy.Path) == name);
         DataCopy? newer = facts.Copies.Where(copy => IsFromBeforeRestore(copy) && !(copy.Revision <= saved?.Revision))
             .MaxBy(copy => (copy.Revision, copy.Host is null));
         string content = saved is null ? "" : $" ({saved.Content})";

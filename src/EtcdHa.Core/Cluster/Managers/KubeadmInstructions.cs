@@ -113,7 +113,8 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
 
     /// <summary>Returns how to replace certificates with new keys. A renewal needs the old files, and keeps their SANs.</summary>
     public Message Reissue(EtcdMember member, IReadOnlyList<string> names) => Step(
-        $"On {member}, run:", [.. Sudo(Effect.ReplacesKeys, [.. Issue(member, member.Address, names), Shell(Replace(names))]), RestartKubelet]);
+        $"On {member}, run:",
+        [.. Sudo(Effect.ReplacesKeys, [.. Issue(member, member.Address, names), Shell(Replace(names))]), RestartKubelet]);
 
     // kubeadm issues only missing files, so it gets a folder that has only the CAs.
     private string[] Issue(EtcdMember member, string address, IReadOnlyList<string> names)

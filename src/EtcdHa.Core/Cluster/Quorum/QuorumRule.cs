@@ -1,5 +1,4 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 using static EtcdHa.EtcdQuorumReason;

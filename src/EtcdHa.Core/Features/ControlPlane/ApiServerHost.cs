@@ -240,7 +240,8 @@ internal sealed class ApiServerHost(
         catch (EtcdHaException e)
         {
             // Only a warning, so that the caller can keep waiting and can still roll back its change.
-            log.Warning(ShellSteps.Step($"{HostName}: the kubelet could not be restarted. {e.Message} Run there:", ShellSteps.RestartKubelet));
+            log.Warning(
+                ShellSteps.Step($"{HostName}: the kubelet could not be restarted. {e.Message} Run there:", ShellSteps.RestartKubelet));
         }
     }
 

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Checks;
-using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;

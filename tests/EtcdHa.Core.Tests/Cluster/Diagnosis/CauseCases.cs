@@ -46,7 +46,8 @@ internal static class CauseCases
     {
         ["cause: a second manifest"] = ()
             => WithLastHost(
-                OneDown(), host => host with { OtherEtcdManifests = [new("/etc/kubernetes/manifests/etcd.yaml.bak", host.Etcd.Manifest!)] }),
+                OneDown(), host
+                    => host with { OtherEtcdManifests = [new("/etc/kubernetes/manifests/etcd.yaml.bak", host.Etcd.Manifest!)] }),
     }.Concat(Recorded.ToDictionary(one => $"cause: {one.Name}", one => (Func<ClusterFacts>)(() => Replay(one)))).ToDictionary();
 
     private static ClusterFacts OneDown() => External(Up, Up, Exited);

@@ -81,7 +81,8 @@ public sealed partial class HarmTests
         EtcdAction step = Assert.Single(Planner.NextSteps(ClusterDiagnosis.Of(facts)));
 
         Assert.Equal((EtcdActionCondition.None, ""), (step.Condition, step.DataLoss));
-        Assert.Equal("sudo systemctl start kubelet", Assert.Single(step.Instructions.Lines, line => line.Command is not null).Command!.Text);
+        Assert.Equal("sudo systemctl start kubelet", Assert.Single(step.Instructions.Lines, line => line.Command is not null)
+            .Command!.Text);
     }
 
     private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);

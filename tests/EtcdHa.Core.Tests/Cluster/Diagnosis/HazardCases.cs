@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.Casebook;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
@@ -67,7 +66,8 @@ internal static class HazardCases
 
     private static HostFacts WithCopy(HostFacts host, string text) => host with { OtherEtcdManifests = [new(Backup, text)] };
 
-    private static HostFacts RunningFromCopy(HostFacts host, Func<string, string> edit) => WithCopy(Changed(host, edit), host.Etcd.Manifest!);
+    private static HostFacts RunningFromCopy(HostFacts host, Func<string, string> edit)
+        => WithCopy(Changed(host, edit), host.Etcd.Manifest!);
 
     private static HostFacts WithoutKubelet(HostFacts host) => host with { Etcd = host.Etcd with { IsKubeletRunning = false } };
 

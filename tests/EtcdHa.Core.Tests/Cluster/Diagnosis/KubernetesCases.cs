@@ -99,7 +99,8 @@ internal static class KubernetesCases
         ["hold: a Secret is damaged"] = () => Held(Damaged, Down with { Problem = "informer-sync failed" }),
         ["hold: a Secret is damaged, and a backup exists"] = () => WithBackup(Held(Damaged)),
         ["hold: no object under the Secret's encryption key is readable"] = () => WithBackup(Held(Damaged with { WithWorkingKey = [] })),
-        ["kubernetes: a Secret is unreadable outside a hold"] = () => WithBackup(With(Used, Host(Running, Working) with { Objects = Damaged })),
+        ["kubernetes: a Secret is unreadable outside a hold"] =
+            () => WithBackup(With(Used, Host(Running, Working) with { Objects = Damaged })),
         ["kubernetes: only another API server can read a Secret"] = () => WithBackup(With(
             Used, Host(Running, Working) with { Objects = Damaged },
             Host(Running, Working) with { Host = "cp1", Objects = new() { UnlistableTypes = [], Readable = Damaged.Unreadable } })),

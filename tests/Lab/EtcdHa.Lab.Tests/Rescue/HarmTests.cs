@@ -72,8 +72,8 @@ public sealed class HarmTests(OwnClusters clusters)
     // /var/lib/etcd-old has the earlier keys, and the running etcd has the later ones too.
     private void Survives(string hazard, string? byHand = null, bool endsOk = true)
     {
-        clusters.Reset();
         using var cluster = new RescueCluster(SingleNode);
+        cluster.Build(clusters);
         LabHost node = cluster.Hosts[0];
         var witness = new Witness(cluster);
         witness.Write(node, Incident.EarlierKeys);

@@ -41,7 +41,8 @@ public sealed class SecondIncidentTests(OwnClusters clusters)
         Assert.Equal(EtcdFindingId.SeparateClusters, split.Id);
         Assert.Equal(lost.Select(host => host.Address), split.Members.Order());
         Assert.Equal(
-            [EtcdActionCondition.PresentDataIsWanted, EtcdActionCondition.EarlierDataIsWanted], split.Actions.Select(step => step.Condition));
+            [EtcdActionCondition.PresentDataIsWanted, EtcdActionCondition.EarlierDataIsWanted],
+            split.Actions.Select(step => step.Condition));
         Assert.DoesNotContain("unknown revision", split.Evidence, StringComparison.Ordinal);
         Parallel.ForEach(lost, host => host.Root(string.Join('\n', ShellAdvice.CommandsIn(split.Actions[0].Description)), timeoutSec: 180));
         Assert.Equal(EtcdClusterState.Ok, Status(folder).State);
