@@ -76,6 +76,37 @@ public sealed class UnfinishedRestoreTests
     }
 
     [Fact]
+    public void The_undo_prefers_data_that_is_newer_than_its_snapshot_and_otherwise_states_the_writes_that_it_loses()
+    {
+        const string Database = "/var/lib/etcd.20261124T051951Z/member/snap/db";
+        ClusterFacts facts = ModelFacts.Of(
+            new([Stopped, Stopped, Stopped], Unfinished.RestoreSwapped),
+            Recording(record => record with { UndoSnapshot = "undo.db", Revisions = new(149, 150) }));
+        SavedSnapshot undo = new(ModelFacts.Snapshot(facts.Topology, Path.Combine(ModelFacts.StagingPath, "undo.db"), revision: 63));
+        OtherDatabase old = new(Database) { Content = ModelFacts.Snapshot(facts.Topology, Database, 67), ClusterId = facts.ClusterId };
+        facts = Casebook.WithFirstHost(facts with { Snapshots = [undo] }, host => host with { OtherDatabases = [old] });
+
+        EtcdAction[] steps = [.. ClusterStatus.Of(facts).NextSteps.Where(step => step.Condition.HasFlag(ChangeIsUnwanted))];
+
+        Assert.Equal((EtcdActionTiming.Now, Database), (steps[0].Timing, steps[0].Parameters["Source"]));
+        Assert.Equal(EtcdActionTiming.Later, steps[1].Timing);
+        Wording.Mentions(steps[1].DataLoss, "67");
+    }
+
+    [Fact]
+    public void The_resume_has_the_path_of_the_snapshot_that_the_staging_folder_remembers()
+    {
+        ClusterFacts facts = ModelFacts.Of(StoppedNodes);
+        string checksum = facts.Hosts[0].Restore!.SourceId;
+
+        EtcdClusterStatus status = ClusterStatus.Of(facts with { Staged = facts.Staged with { RestoreSource = (checksum, "/far/a.db") } });
+
+        Assert.Equal("/far/a.db", status.NextSteps[0].Parameters["BackupPath"]);
+        Assert.Equal(
+            [EtcdFindingId.RestoreUnfinished], status.Findings.Where(f => f is { IsProblem: true, CausedBy: null }).Select(f => f.Id));
+    }
+
+    [Fact]
     public void Stopped_API_servers_are_a_problem_without_a_record_and_without_a_quorum()
     {
         EtcdClusterStatus status = ClusterStatus.Of(ModelFacts.Of(StoppedNodes, host => host with { Restore = null }));

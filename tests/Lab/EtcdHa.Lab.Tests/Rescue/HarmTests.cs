@@ -24,6 +24,7 @@ public sealed class HarmTests(OwnClusters clusters)
         """);
 
     [LabFact]
+    [Integration]
     public void A_stopped_kubelet_is_not_started_with_a_manifest_that_names_old_data() => Survives(
         $"""
         systemctl stop kubelet
@@ -32,7 +33,6 @@ public sealed class HarmTests(OwnClusters clusters)
         endsOk: false);
 
     [LabFact]
-    [Integration]
     public void A_disk_with_old_data_is_not_mounted_over_the_current_data() => Survives(
         $"""
         echo '/var/lib/etcd-old /var/lib/etcd none bind,nofail 0 0' >> /etc/fstab
