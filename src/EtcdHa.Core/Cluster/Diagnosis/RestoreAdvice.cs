@@ -301,8 +301,11 @@ internal static class RestoreAdvice
 
     private static Proposal OfUnknownSnapshot(ClusterFacts facts)
     {
+        bool mayHaveData = facts.HasQuorum
+            || facts.OwnHosts.Any(host => MemberStatuses.IsDataUninspected(facts.View, host.Member, host.Etcd));
+        string reason = facts.NeedsRollback || mayHaveData ? "" : "No reachable member has intact data. ";
         string hint = facts.Backups is null ? " To list your backups here, add -BackupPath." : "";
-        Proposal restore = facts.Commands.Restore($"Restore the cluster from a backup.{hint}", OnRemainingHosts(facts, new([])));
+        Proposal restore = facts.Commands.Restore($"{reason}Restore the cluster from a backup.{hint}", OnRemainingHosts(facts, new([])));
         return Losing(facts, restore, "writes made since the snapshot");
     }
 }
