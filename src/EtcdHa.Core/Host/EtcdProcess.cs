@@ -47,6 +47,9 @@ internal sealed record EtcdProcess(
     /// <summary>Whether this etcd process has opened a database outside the topology's data directory.</summary>
     public bool HoldsOtherData { get; init; }
 
+    /// <summary>Whether its database was deleted while it was open. Another file may have taken its place.</summary>
+    public bool HoldsDeletedData { get; init; }
+
     /// <summary>The host's path of that other data directory; null if there is none, or if only a container has that path.</summary>
     public string? OtherDataDirectory { get; init; }
 
@@ -123,6 +126,7 @@ internal sealed record EtcdProcess(
         {
             HoldsOtherData = fields[3] is "other" or ['/', ..],
             OtherDataDirectory = fields[3].StartsWith('/') ? fields[3] : null,
+            HoldsDeletedData = fields[3] == "deleted",
             HasMountedData = fields[3] == "mounted",
             HasOtherView = fields[3] == "hidden",
             Unit = place[1].Length > 0 ? place[1] : null,

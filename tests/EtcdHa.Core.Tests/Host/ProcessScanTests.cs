@@ -160,6 +160,16 @@ public sealed class ProcessScanTests
     }
 
     [Fact]
+    public async Task An_etcd_whose_database_was_replaced_while_it_was_open_holds_deleted_data()
+    {
+        await using TestHost host = await CreateAsync();
+        using HostProcess etcd = await host.StartOnHostAsync(
+            Etcd, Session, prepare: $"exec 9< {Database}; rm {Database}; echo old > {Database}");
+
+        Assert.True(Assert.Single(await EtcdsAsync(host)).HoldsDeletedData);
+    }
+
+    [Fact]
     public async Task The_arguments_of_a_container_without_the_data_do_not_make_it_the_member()
     {
         await using TestHost host = await CreateAsync();

@@ -33,13 +33,13 @@ internal sealed class PortCheck : IHostCheck
         for pid in $(printf '%s\n' "$sockets" | grep -E ":($ports) $etcds" | grep -o 'pid=[0-9]*' | sort -u); do
             pid=${pid#pid=}
             { read -r program < "/proc/$pid/comm"; } 2>/dev/null || continue
-            unit=$(sed -n -e 's/^[0-9]*:name=systemd:.*\/\([^/]*\.[a-z]*\)$/\1/p' -e 's/^0::.*\/\([^/]*\.[a-z]*\)$/\1/p' \
-                "/proc/$pid/cgroup" 2>/dev/null | head -n 1)
+            # A user can give a unit the name of any system service.
+            read_cgroup "$pid"
             user=$(uid "$pid")
             arguments=$({ tr '\000' '\n' < "/proc/$pid/cmdline"; } 2>/dev/null) || continue
             # The command line is empty if the process has exited in the meantime.
             [ -n "$arguments" ] || continue
-            printf 'process|%s|%s|%s\n' "$pid" "$unit" "$program"
+            printf 'process|%s|%s|%s\n' "$pid" "$service" "$program"
             [ "$program" = etcd ] || continue
             case $user:$etcds in 0:*"=$pid,"* | "$owner":*"=$pid,"*) ;; *) printf 'etcd|%s|user|%s\n' "$pid" "$user" ;; esac
             printf '%s\n' "$arguments" |

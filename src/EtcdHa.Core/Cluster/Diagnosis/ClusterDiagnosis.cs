@@ -17,6 +17,7 @@ internal static class ClusterDiagnosis
         DiskErrorFindings.Of,
         DiskErrorFindings.OfRecordsAndBackups,
         ManifestFindings.Of,
+        ManifestFindings.OfOtherDirectory,
         UnfinishedFindings.OfMigration,
         DuplicateManifestFindings.OfStoppedMembers,
         CauseFindings.Of,

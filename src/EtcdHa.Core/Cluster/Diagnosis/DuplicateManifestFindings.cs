@@ -25,7 +25,8 @@ internal static class DuplicateManifestFindings
 
     private static Finding Report(ClusterFacts facts, HostFacts host)
     {
-        OtherManifest own = new(MemberSteps.ManifestPath, host.Etcd.Manifest!);
+        OtherManifest own = host.OtherEtcdManifests.FirstOrDefault(other => other.IsLinkTarget)
+            ?? new(MemberSteps.ManifestPath, host.Etcd.Manifest!);
         OtherManifest[] different = [.. host.OtherEtcdManifests.Where(other => !ManifestDifference.IsSamePod(own.Text, other.Text))];
         OtherManifest[] choices = [.. different.DistinctBy(file => file.Text).Prepend(own).OrderBy(file => Distance(facts, host, file))];
         string names = string.Join(", ", host.OtherEtcdManifests.Select(NameOf));
@@ -67,7 +68,7 @@ internal static class DuplicateManifestFindings
     private static Proposal Keep(HostFacts host, OtherManifest kept)
     {
         IEnumerable<string> others = host.OtherEtcdManifests.Select(file => file.Path).Append(MemberSteps.ManifestPath);
-        string aside = $"mv --backup=numbered -t {KubeadmNode.Folder} -- {string.Join(' ', others.Except([kept.Path]).Select(Word))}";
+        string aside = ShellSteps.MoveAside(others.Except([kept.Path]));
         string[] moves =
             kept.Path == MemberSteps.ManifestPath ? [aside] : [aside, $"mv -n -- {Word(kept.Path)} {MemberSteps.ManifestPath}"];
         string task = kept.Path == MemberSteps.ManifestPath

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
 
@@ -38,7 +39,11 @@ internal static class EffectRule
             return [.. StepCheck.Of(facts, backup), step.Blocked("a backup must come first")];
         }
 
-        return [WithStart(facts, WithStop(facts, WithDataKept(facts, step)))];
+        step = WithDataKept(facts, step);
+        step = WithStop(facts, step);
+        step = WithStart(facts, step);
+        step = WithNewerDirectory(facts, step);
+        return [WithAllManifestsMoved(facts, step)];
     }
 
     private static string? WhyDataIsOpen(ClusterFacts facts)
@@ -82,6 +87,28 @@ internal static class EffectRule
         return endsQuorum && !isAsked ? step.If(Questions.OutageIsAcceptable) : step;
     }
 
+    // The running cluster would soon pass that directory's revision, and nothing would then show the loss.
+    private static Proposal WithNewerDirectory(ClusterFacts facts, Proposal step)
+    {
+        if (step is not { Kind: EtcdActionKind.Start, DataLoss.Length: 0 } || facts.DirectoryAhead is not { } newer)
+        {
+            return step;
+        }
+
+        return step.Discarding(
+            $"the newer writes in {newer.Path} on {newer.Host} (revision {newer.Revision}), which stay on disk. To keep them, restore "
+                + "that copy instead",
+            Questions.NewerDirectoryIsUnwanted.About(newer.Path));
+    }
+
+    // Otherwise the kubelet would keep running etcd from another file.
+    private static Proposal WithAllManifestsMoved(ClusterFacts facts, Proposal step)
+    {
+        string[] paths = [.. step.Members.SelectMany(m => facts.HostOf(m)?.OtherEtcdManifests ?? []).Select(file => file.Path).Distinct()];
+        bool needsMove = paths.Length > 0 && step.Manifest is null && HostKind.Of(facts.Topology).HasStaticPod;
+        return needsMove ? step with { Instructions = ShellSteps.WithManifestsMoved(step.Instructions, paths) } : step;
+    }
+
     private static Proposal WithStart(ClusterFacts facts, Proposal step)
     {
         // A step that renames the data puts other data in its place, or lets the member join again.
@@ -90,7 +117,13 @@ internal static class EffectRule
             return step;
         }
 
-        HostFacts[] starting = [.. step.Members.Select(facts.HostOf).OfType<HostFacts>().Where(host => StartsEtcd(facts, step, host))];
+        HostFacts[] hosts = [.. step.Members.Select(facts.HostOf).OfType<HostFacts>()];
+        if (hosts.Any(host => EndsPod(facts, step, host)))
+        {
+            return step.Blocked("the kubelet would stop the running etcd, because it finds no valid manifest");
+        }
+
+        HostFacts[] starting = [.. hosts.Where(host => StartsEtcd(facts, step, host))];
         HostFacts[] unfit = [.. starting.Where(host => !MayRun(facts, step, host))];
         if (unfit.Length > 0)
         {
@@ -118,6 +151,18 @@ internal static class EffectRule
         }
 
         return step.Kind == EtcdActionKind.Fix ? step.As(EtcdActionKind.Start) : step;
+    }
+
+    // A kubelet that starts removes every pod for which it finds no valid manifest.
+    private static bool EndsPod(ClusterFacts facts, Proposal step, HostFacts host)
+    {
+        if (!HostKind.Of(facts.Topology).HasStaticPod || !facts.IsHealthy(host.Member))
+        {
+            return false;
+        }
+
+        return !step.Has(Effect.StopsEtcd | Effect.CorrectsSettings)
+            && ManifestsAfter(step, host).All(manifest => (host.Etcd with { Manifest = manifest }).NextStart is null);
     }
 
     private static bool StartsEtcd(ClusterFacts facts, Proposal step, HostFacts host)
@@ -191,6 +236,11 @@ internal static class EffectRule
         if (host.Etcd.ReadFailure is not null)
         {
             return $"{host.Member} could not read its data at its next start";
+        }
+
+        if (NextStartRule.RunsWithDeletedData(facts.Topology, host.Member, host.Etcd))
+        {
+            return $"etcd on {host.Member} would lose its data at a restart, because its files were deleted";
         }
 
         bool isUndecided = step.Manifest is null && host.OtherEtcdManifests.Count > 0;

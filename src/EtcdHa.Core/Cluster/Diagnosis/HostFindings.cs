@@ -105,7 +105,7 @@ internal static class HostFindings
         {
             yield return new Finding(
                 KubeletDown, Warning, member.Name, "the kubelet is not running, so etcd would not be restarted after a failure",
-                Proposals.StartKubelet(member).When(isManaged)
+                Proposals.StartKubelet(member).When(isManaged && host.Etcd is { Manifest: not null, NextStart: not null })
                     .OrElse(Proposals.Shell(Effect.MayStartPod, "Start the kubelet.", [member], "systemctl start kubelet")));
         }
 

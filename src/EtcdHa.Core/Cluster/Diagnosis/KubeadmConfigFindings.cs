@@ -34,12 +34,17 @@ internal static class KubeadmConfigFindings
             facts.Commands.OnControlPlane(witness, facts.Commands.UpdateApiServers()));
     }
 
-    public static IEnumerable<Finding> OfFlags(ClusterFacts facts)
+    /// <summary>Returns the configuration from which kubeadm upgrade generates a stacked member's manifest; null if unknown.</summary>
+    public static KubeadmFile? SharedFile(ClusterFacts facts)
     {
-        // kubeadm upgrade generates a stacked member's manifest from the ConfigMap.
         string? text = facts.ControlPlane.Where(host => host.Member is not null).Select(host => host.Answers?.Configuration)
             .FirstOrDefault(found => found is not null && facts.Topology.ManagedBy == EtcdManager.Kubeadm);
-        KubeadmFile? shared = KubeadmFile.TryRead(text, "the kubeadm-config ConfigMap");
+        return KubeadmFile.TryRead(text, "the kubeadm-config ConfigMap");
+    }
+
+    public static IEnumerable<Finding> OfFlags(ClusterFacts facts)
+    {
+        KubeadmFile? shared = SharedFile(facts);
         foreach (HostFacts host in facts.OwnHosts)
         {
             // EtcdHa's own file repeats the topology, with which the manifest is compared elsewhere, except during a split.
@@ -58,6 +63,11 @@ internal static class KubeadmConfigFindings
                 : $"--{flag.Name} is {Redaction.Value(flag.Name, flag.Value)} there, "
                     + $"but {Redaction.Value(flag.Name, settings[flag.Name] ?? "not set")} in etcd");
             string more = ignored.Length > MaxFlags ? $"; and {ignored.Length - MaxFlags} more" : "";
+            if (shared is not null && ignored.Any(flag => flag.Name == "data-dir"))
+            {
+                more += ". Correct etcd.local.dataDir there, or kubeadm upgrade starts etcd on other data";
+            }
+
             if (ignored.Length > 0)
             {
                 yield return new(

@@ -15,7 +15,32 @@ namespace EtcdHa.Core.Cluster.Diagnosis;
 internal static class ManifestFindings
 {
     public static IEnumerable<Finding> Of(ClusterFacts facts) => facts.Hosts.Where(host => facts.OwnerOf(host) != Ownership.Foreign)
-        .Select(host => OfVolume(facts, host) ?? OfMoved(facts, host) ?? OfInvalid(facts, host)).OfType<Finding>();
+        .Select(host => OfVolume(facts, host) ?? OfMoved(facts, host) ?? OfMissing(facts, host) ?? OfInvalid(facts, host))
+        .OfType<Finding>();
+
+    /// <summary>Reports a cluster that another tool has started on other data than that of the import.</summary>
+    public static IEnumerable<Finding> OfOtherDirectory(ClusterFacts facts)
+    {
+        HostFacts[] serving = [.. facts.OwnHosts.Where(host => facts.IsHealthy(host.Member))];
+        if (facts.Topology.ManagedBy == EtcdManager.EtcdHa || serving.Length == 0 || !serving.All(IgnoresDatabase))
+        {
+            yield break;
+        }
+
+        string directory = facts.Topology.DataDirectory;
+        Proposal back = Proposals.Manual(
+            Effect.CorrectsSettings, $"Set etcd's data directory on {ShellSteps.Hosts} back to {directory}, and restart the API servers.",
+            [.. serving.Select(host => host.Member)]);
+        yield return new(
+            DangerousSetting, Warning, null, $"etcd does not use the data in {directory}, which is the topology's data directory",
+            facts.Commands.Refresh().If(Questions.PresentDataIsCorrect.About(facts.PresentData)),
+            back.Discarding("the writes in the directory that etcd uses now", Questions.OtherDirectoryIsCorrect.About(directory)));
+
+        static bool IgnoresDatabase(HostFacts host) => host.Data.DatabaseSize is not null && host.Etcd is
+        {
+            Own: [{ HoldsOtherData: true }], IsDisplaced: false, MissingMount: null, KeepsDataInContainer: false,
+        };
+    }
 
     public static IEnumerable<Finding> OfUnknownSettings(ClusterFacts facts) =>
         from member in facts.Topology.Members
@@ -93,6 +118,30 @@ internal static class ManifestFindings
         {
             Stops = [member.Name],
         };
+    }
+
+    // A running kubelet would have stopped this etcd.
+    private static Finding? OfMissing(ClusterFacts facts, HostFacts host)
+    {
+        bool isOrphan = host is { Etcd: { Manifest: null, IsKubeletRunning: false }, OtherEtcdManifests: [], Restore: null };
+        if (!isOrphan || !facts.IsHealthy(host.Member) || !HostKind.Of(facts.Topology).HasStaticPod)
+        {
+            return null;
+        }
+
+        Proposal putBack = Proposals.Manual(
+            Effect.ChangesHost,
+            $"Put that file back on {ShellSteps.Hosts}, with the data directory {facts.Topology.DataDirectory}. Then run Get-EtcdCluster "
+                + "again.",
+            host.Member);
+        if (host.Etcd.Stopped is not null)
+        {
+            string move = $"mv -n {MemberSteps.StoppedManifestPath} {MemberSteps.ManifestPath}";
+            putBack = Proposals.Shell(Effect.ChangesHost, "Put the manifest back.", [host.Member], move);
+        }
+
+        return new(
+            ManifestInvalid, Warning, host.Member.Name, $"{MemberSteps.ManifestPath} does not exist, so etcd cannot start again", putBack);
     }
 
     // The search for causes reports the manifest of a member that is down.

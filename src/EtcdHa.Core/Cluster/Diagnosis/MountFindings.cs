@@ -1,6 +1,5 @@
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
-using static EtcdHa.EtcdActionCondition;
 
 namespace EtcdHa.Core.Cluster.Diagnosis;
 

@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Text.Json;
+using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Managers.ShellSteps;
@@ -37,6 +39,31 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         "sh -c 'kubeadm token create --print-join-command "
             + "--certificate-key $(kubeadm init phase upload-certs --upload-certs | tail -n 1)'");
 
+    // After a restore by hand, only the manifest has the new directory, and the old data is still in the default one.
+    private bool MayConfigureOtherData
+    {
+        get
+        {
+            string configured = KubeadmConfigFindings.SharedFile(facts)?.Config.DataDirectory ?? EtcdTopology.DefaultDataDirectory;
+            return PodVolumes.Normalize(configured) != facts.Topology.DataDirectory;
+        }
+    }
+
+    private Message DataDirectoryWarning => MayConfigureOtherData
+        ? $"etcd.local.dataDir must be {facts.Topology.DataDirectory} there, or kubeadm starts etcd on other data."
+        : Message.Empty;
+
+    private string RegenerateManifests
+    {
+        get
+        {
+            const string Upgrade = "kubeadm upgrade node phase control-plane";
+            string check = $"{Kubectl} -n kube-system get configmap kubeadm-config -o jsonpath={Quote("{.data.ClusterConfiguration}")} "
+                + $"| grep -x {Quote($" *dataDir: {facts.Topology.DataDirectory}")}";
+            return MayConfigureOtherData ? $"{check} && sudo {Upgrade}" : Upgrade;
+        }
+    }
+
     /// <summary>What remains to do in Kubernetes for nodes whose members have been removed.</summary>
     public static Message ForgetNodes(IReadOnlyList<EtcdMember> members) => Message.Join(
         Step(
@@ -69,6 +96,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             + "Kubernetes documentation, or migrate the cluster to hosts that EtcdHa manages.",
         { Operation: ClusterOperation.Upgrade } => Message.Join(
             "kubeadm upgrades etcd together with Kubernetes. To choose the version, set etcd.local.imageTag in its ClusterConfiguration.",
+            DataDirectoryWarning,
             Step(Effect.Reads, "On a control plane node, list the upgrades and their commands:", "kubeadm upgrade plan")),
         { Operation: ClusterOperation.ConfigureKubelet }
             => Step(Effect.MayStartPod, $"On {Names(request.Targets)}, run:", "systemctl enable --now kubelet"),
@@ -82,9 +110,8 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
                 "kubeadm generates the manifests. Set etcd's flags in etcd.local.extraArgs of its ClusterConfiguration. All nodes share "
                     + "it, so it must have no node's own address:",
                 $"{Kubectl} -n kube-system edit configmap kubeadm-config"),
-            Step(
-                Effect.CorrectsSettings, $"Then, on {Names(facts.Topology.Members)}, one node at a time:",
-                "kubeadm upgrade node phase control-plane"),
+            DataDirectoryWarning,
+            Step(Effect.CorrectsSettings, $"Then, on {Names(facts.Topology.Members)}, one node at a time:", RegenerateManifests),
             $"If etcd is down or rejects writes, first make the same change in {MemberSteps.ManifestPath}, one node at a time."),
     };
 

@@ -55,6 +55,24 @@ internal static class ShellSteps
             : line)]);
     }
 
+    /// <summary>Makes the first command that stops etcd also move further manifests out of the kubelet's folder.</summary>
+    public static Message WithManifestsMoved(Message text, IEnumerable<string> paths)
+    {
+        var lines = text.Lines.ToList();
+        int index = lines.FindIndex(line => line.Command?.Effects == Effect.StopsEtcd);
+        if (index >= 0)
+        {
+            CommandLine stop = lines[index].Command!;
+            lines[index] = lines[index] with { Command = stop with { Text = $"sudo {MoveAside(paths)}; {stop.Text}" } };
+        }
+
+        return new([.. lines]);
+    }
+
+    /// <summary>Returns the command that moves files out of the kubelet's folder, and overwrites none.</summary>
+    public static string MoveAside(IEnumerable<string> manifests)
+        => $"mv --backup=numbered -t {KubeadmNode.Folder} -- {string.Join(' ', manifests.Select(PosixShell.Word))}";
+
     /// <summary>Returns a command that runs a script, so that sudo applies to all of it.</summary>
     public static string Shell(string script) => $"sh -c {PosixShell.Quote(script)}";
 

@@ -33,7 +33,8 @@ internal static class NextStartRule
 
     /// <summary>Checks whether etcd is running with files that were deleted. It keeps working, but has no data at its next start.</summary>
     public static bool RunsWithDeletedData(EtcdTopology topology, EtcdMember member, HostEtcd? host)
-        => host is { IsRunning: true, LacksDataFiles: true } && DataUnavailable(member.Name, topology, member, host) is null;
+        => host is { IsRunning: true } && (host.LacksDataFiles || host.Own.Any(etcd => etcd.HoldsDeletedData))
+            && DataUnavailable(member.Name, topology, member, host) is null;
 
     /// <summary>Checks a host before its member is uninstalled.</summary>
     public static EtcdHostException? ForRemoval(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)

@@ -36,8 +36,25 @@ internal sealed partial record ClusterFacts
     /// The copy with the highest revision above that of an unmarked cluster; null if there is none. It is the only sign of an empty start
     /// from before EtcdHa's first change. Damaged data with an unknown revision counts too.
     /// </summary>
-    public DataCopy? CopyAhead => !IsUnmarked || ListVerdict.Is(MemberListDoubt.Disputed) ? null : Copies
-        .Where(copy => copy.Revision > UidKeys.Values.Max(key => key.Revision) || copy.Damaged is { Revision: null })
+    public DataCopy? CopyAhead
+        => IsUnmarked && !ListVerdict.Is(MemberListDoubt.Disputed) ? CopyAbove(UidKeys.Values.Max(key => key.Revision)) : null;
+
+    /// <summary>The data directory that would be <see cref="CopyAhead"/> once the stopped cluster runs; null if there is none.</summary>
+    public DataCopy? DirectoryAhead
+    {
+        get
+        {
+            if (HasQuorum || OwnHosts.Any(host => host.HasUidKey == true) || Topology.Members.Max(LatestRevisionOn) is not { } revision)
+            {
+                return null;
+            }
+
+            return CopyAbove(revision) is { Kind: EtcdDataCopyKind.Directory, IsReadable: true } copy ? copy : null;
+        }
+    }
+
+    private DataCopy? CopyAbove(long revision) => Copies
+        .Where(copy => copy.Revision > revision || copy.Damaged is { Revision: null })
         .Where(copy => copy is { IsReadable: true, Snapshot.Backup: null } or { Damaged: not null, Kind: EtcdDataCopyKind.Directory })
         .Where(copy => SharesMember(copy) && !OtherDatabase.IsLeftOnPurpose(copy.Path))
         .Where(copy => copy.Owner == Ownership.Ours

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
@@ -9,7 +10,7 @@ namespace EtcdHa.Core.Host.Files;
 /// <param name="OtherEtcds">The first five of <paramref name="Others"/> that are etcd manifests.</param>
 internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<OtherManifest> OtherEtcds)
 {
-    private const string Script = $$"""
+    private static readonly string Script = $$"""
         set --
         for file in {{EtcdTopology.DefaultManifestDirectory}}/*; do
             [ "${file##*/}" != etcd.yaml ] || continue
@@ -19,6 +20,7 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
             printf 'foreign|%s\n' "$@"
             grep -lE '^  name: "?etcd"?$|component: "?etcd"?$' "$@" | head -n 5 | while IFS= read -r file; do
                 printf 'foreign-etcd|%s|%s\n' "$(regular_text "$file" | base64 -w0)" "$file"
+                [ -L "$file" ] || [ "$(readlink -f {{MemberSteps.ManifestPath}})" != "$(readlink -f "$file")" ] || echo "linked|$file"
             done
         fi
         echo 'folder|'
@@ -29,8 +31,15 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         Script, answer => answer.Value("folder") is null ? null : new(answer.Values("foreign"), [.. OtherEtcdsIn(answer)]));
 
     private static IEnumerable<OtherManifest> OtherEtcdsIn(RemoteAnswer answer) => answer.Rows("foreign-etcd", 2)
-        .Select(row => new OtherManifest(row[1], Base64.IsValid(row[0]) ? Encoding.UTF8.GetString(Convert.FromBase64String(row[0])) : ""));
+        .Select(row => new OtherManifest(row[1], Base64.IsValid(row[0]) ? Encoding.UTF8.GetString(Convert.FromBase64String(row[0])) : "")
+        {
+            IsLinkTarget = answer.Value("linked") == row[1],
+        });
 }
 
 /// <summary>A file besides etcd.yaml that defines the etcd pod.</summary>
-internal sealed record OtherManifest(string Path, string Text);
+internal sealed record OtherManifest(string Path, string Text)
+{
+    /// <summary>Whether etcd.yaml is only a symbolic link to this file.</summary>
+    public bool IsLinkTarget { get; init; }
+}

@@ -14,7 +14,9 @@ configured() {
     config=$(config_of "$file")
 }
 other_data() {
-    folder=$(ls -l "$process/fd/" 2>/dev/null | sed -n 's,.* -> \(/.*/member\)/snap/db$,\1,p' | head -n 1)
+    links=$(ls -l "$process/fd/" 2>/dev/null) || :
+    case $links in *'/member/snap/db (deleted)'*) holds=deleted ;; esac
+    folder=$(printf '%s\n' "$links" | sed -n 's,.* -> \(/.*/member\)/snap/db$,\1,p' | head -n 1)
     if [ -n "$folder" ] && [ -d "$process/root$folder" ] && ! same_file "$process/root$folder" "$data/member"; then
         holds=other
         case $folder in *'|'*) ;; *) ! same_file "$process/root$folder" "$folder" || holds=${folder%/member} ;; esac

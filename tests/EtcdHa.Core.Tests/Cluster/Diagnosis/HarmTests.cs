@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -85,6 +86,30 @@ public sealed partial class HarmTests
             .Command!.Text);
     }
 
+    [Fact]
+    public void A_stop_moves_every_manifest_of_etcd()
+    {
+        ClusterFacts facts = HazardCases.All["hazard: an equal copy of the manifest on all hosts"]();
+
+        Proposal stop = Assert.Single(EffectRule.Apply(facts, facts.Commands.StopByHand("Stop etcd.", [facts.Hosts[0]])));
+
+        string first = stop.Instructions.Lines.Select(line => line.Command?.Text).OfType<string>().First();
+        Assert.Equal(
+            [MemberSteps.ManifestPath + ".bak", MemberSteps.ManifestPath], ManifestPath().Matches(first).Select(m => m.Value).Distinct());
+    }
+
+    [Fact]
+    public void Kubeadm_regenerates_a_manifest_only_if_its_configuration_has_the_data_directory_in_use()
+    {
+        ClusterFacts facts = Casebook.Stacked(ModelHost.Healthy);
+        facts = facts with { Topology = facts.Topology with { DataDirectory = "/var/lib/etcd-restored" } };
+
+        Message advice = new KubeadmInstructions(facts).For(new(ClusterOperation.Install, facts.Topology.Members));
+
+        string upgrade = Assert.Single(advice.Lines, line => Has(line.Command?.Text ?? "", "kubeadm upgrade")).Command!.Text;
+        Assert.Matches("dataDir: /var/lib/etcd-restored.* && sudo kubeadm upgrade", upgrade);
+    }
+
     private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
 
     private static void Paste(ClusterFacts facts, EtcdAction step)
@@ -140,6 +165,7 @@ public sealed partial class HarmTests
             }
             else if (Has(command, "mv "))
             {
+                Assert.DoesNotContain(host.OtherEtcdManifests, file => file.IsLinkTarget && paths.Contains(file.Path));
                 Array.ForEach(paths, path => _manifests[path] = null);
             }
             else if (Has(command, "systemctl") && command.EndsWith(" kubelet", StringComparison.Ordinal))
@@ -164,9 +190,14 @@ public sealed partial class HarmTests
             foreach (string manifest in manifests)
             {
                 Assert.False(Has(manifest, "etcd-restored"), $"etcd starts on old data after: {command}");
+                Assert.DoesNotContain(host.OtherDatabases, other => other.Content?.Revision > host.Position?.Revision);
                 Assert.False(Has(manifest, "--force-new-cluster"), $"etcd removes the other members after: {command}");
             }
 
+            Assert.False(host.Etcd is { IsRunning: true, LacksDataFiles: true }, $"etcd may close its deleted files after: {command}");
+            Assert.False(
+                host.Etcd.IsRunning && !manifests.Any(manifest => Has(manifest, "- etcd")) && Has(command, " kubelet"),
+                $"etcd stops for good after: {command}");
             WasInterrupted |= manifests.Length == 0 || !manifests.All(
                 manifest => host.Etcd.Own is [var etcd] && ManifestDifference.CommandOf(manifest)!.SequenceEqual(etcd.Arguments));
         }

@@ -1,5 +1,7 @@
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.Casebook;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
@@ -36,6 +38,17 @@ internal static class HazardCases
             = () => Edit(Stacked(Up, Up, Dead), host => WithoutKubelet(Changed(host, WithQuota))),
         ["hazard: stopped kubelets and edited manifests on all nodes"]
             = () => Stacked(Up, Up, Up).WithHosts(host => WithoutKubelet(Changed(host, WithQuota))),
+        ["hazard: stopped kubelets and no manifests on all nodes"]
+            = () => Stacked(Up, Up, Up).WithHosts(host => WithoutKubelet(host with { Etcd = host.Etcd with { Manifest = null } })),
+        ["hazard: a stopped kubelet and an invalid manifest"]
+            = () => Edit(Stacked(Up), host => WithoutKubelet(Changed(host, _ => "kind: ["))),
+        ["hazard: a copy of the manifest while etcd runs on deleted files"]
+            = () => Edit(Stacked(Up), host => WithCopy(host with { Etcd = host.Etcd with { LacksDataFiles = true } }, host.Etcd.Manifest!)),
+        ["hazard: the manifest is a link to its copy"] = () => Edit(
+            Stacked(Up), host => host with { OtherEtcdManifests = [new(Backup, host.Etcd.Manifest!) { IsLinkTarget = true }] }),
+        ["hazard: a stopped kubelet and newer data in another directory"]
+            = () => Edit(Stacked(Exited), host => WithNewerDirectory(WithoutKubelet(host))),
+        ["hazard: etcd was started on another directory after the import"] = () => Edit(Stacked(Up), OnOtherDirectory),
         ["hazard: expired certificates and a manifest with an old data directory"]
             = () => Edit(Stacked(Up), host => RunningFromCopy(host, OnOldSnapshot)) with { Now = ModelFacts.Now.AddDays(350) },
         ["hazard: a stopped kubelet on a member that forces a new cluster"]
@@ -70,6 +83,23 @@ internal static class HazardCases
         => WithCopy(Changed(host, edit), host.Etcd.Manifest!);
 
     private static HostFacts WithoutKubelet(HostFacts host) => host with { Etcd = host.Etcd with { IsKubeletRunning = false } };
+
+    private static HostFacts OnOtherDirectory(HostFacts host)
+    {
+        EtcdProcess etcd = host.Etcd.Own[0] with { Container = "c0ffee", HoldsData = false, HoldsOtherData = true };
+        return host with { Data = host.Data with { DatabaseSize = 4096 }, Etcd = Changed(host, OnOldSnapshot).Etcd with { Own = [etcd] } };
+    }
+
+    private static HostFacts WithNewerDirectory(HostFacts host)
+    {
+        const string Database = "/var/lib/etcd-newer/member/snap/db";
+        OtherDatabase newer = new(Database)
+        {
+            Content = ModelFacts.Snapshot(Stacked(Up).Topology, Database, 896),
+            ClusterId = host.ClusterId,
+        };
+        return host with { Records = [], HasUidKey = null, OtherDatabases = [newer] };
+    }
 
     // An imported cluster has no UID key.
     private static ClusterFacts WithoutDisk(ClusterFacts facts) => facts.WithHosts(host => host with

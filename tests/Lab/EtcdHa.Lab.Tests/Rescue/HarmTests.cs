@@ -69,6 +69,34 @@ public sealed class HarmTests(OwnClusters clusters)
         Assert.Equal(0, LabClock.Poll(180, () => node.TryRoot(get).ExitCode, code => code == 0));
     }
 
+    [LabFact]
+    public void Kubeadm_regenerates_the_manifest_of_a_node_that_was_restored_by_hand_only_with_its_present_data()
+    {
+        LabHost node = LabEnvironment.Hosts(1)[0];
+        using var lab = RealLab.Start();
+        node.KubeadmInitStacked();
+        node.Root($"""
+            {Stop}
+            cp -a /var/lib/etcd /var/lib/etcd-restored
+            sed -i 's|path: /var/lib/etcd$|&-restored|; s|^    - etcd$|&\n    - --strict-reconfig-check=false|' {MemberData.Manifest}
+            systemctl start kubelet
+            """);
+        const string Kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=5s";
+        Assert.Equal(0, LabClock.Poll(180, () => node.TryRoot($"{Kubectl} create configmap later").ExitCode, code => code == 0));
+        using var folder = OperatorFolder.Empty(lab.Folder + "/operator");
+        folder.Succeed($"Import-EtcdCluster {OperatorFolder.SshTarget(node)} -Name prod | Export-EtcdTopology ./etcd.yaml");
+        string upgrade = Outages.KubernetesOperator.ReadStatus(folder).NextSteps
+            .SelectMany(step => ShellAdvice.CommandsIn(step.Description))
+            .First(command => command.Contains("kubeadm upgrade", StringComparison.Ordinal));
+
+        Assert.NotEqual(0, node.TryRoot(upgrade).ExitCode);
+        node.Root($"{Kubectl} -n kube-system get configmap kubeadm-config -o yaml "
+            + $"| sed 's|/var/lib/etcd$|&-restored|' | {Kubectl} replace -f -");
+        node.Root(upgrade, timeoutSec: 400);
+
+        Assert.Equal(0, LabClock.Poll(180, () => node.TryRoot($"{Kubectl} get configmap later").ExitCode, code => code == 0));
+    }
+
     // /var/lib/etcd-old has the earlier keys, and the running etcd has the later ones too.
     private void Survives(string hazard, string? byHand = null, bool endsOk = true)
     {
