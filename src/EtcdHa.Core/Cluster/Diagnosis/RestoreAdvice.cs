@@ -301,7 +301,7 @@ internal static class RestoreAdvice
 
     private static Proposal OfUnknownSnapshot(ClusterFacts facts)
     {
-        bool mayHaveData = facts.HasQuorum
+        bool mayHaveData = facts.HasQuorum || !facts.OwnHosts.Any()
             || facts.OwnHosts.Any(host => MemberStatuses.IsDataUninspected(facts.View, host.Member, host.Etcd));
         string reason = facts.NeedsRollback || mayHaveData ? "" : "No reachable member has intact data. ";
         string hint = facts.Backups is null ? " To list your backups here, add -BackupPath." : "";

@@ -49,9 +49,9 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         }
     }
 
-    private Message DataDirectoryWarning => MayConfigureOtherData
-        ? $"etcd.local.dataDir must be {facts.Topology.DataDirectory} there, or kubeadm starts etcd on other data."
-        : Message.Empty;
+    private string DataDirectoryWarning => MayConfigureOtherData
+        ? $"Also set etcd.local.dataDir to {facts.Topology.DataDirectory} there, or kubeadm starts etcd on other data. "
+        : "";
 
     private string RegenerateManifests
     {
@@ -96,8 +96,9 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             + "Kubernetes documentation, or migrate the cluster to hosts that EtcdHa manages.",
         { Operation: ClusterOperation.Upgrade } => Message.Join(
             "kubeadm upgrades etcd together with Kubernetes. To choose the version, set etcd.local.imageTag in its ClusterConfiguration.",
-            DataDirectoryWarning,
-            Step(Effect.Reads, "On a control plane node, list the upgrades and their commands:", "kubeadm upgrade plan")),
+            Step(
+                Effect.Reads, $"{DataDirectoryWarning}On a control plane node, list the upgrades and their commands:",
+                "kubeadm upgrade plan")),
         { Operation: ClusterOperation.ConfigureKubelet }
             => Step(Effect.MayStartPod, $"On {Names(request.Targets)}, run:", "systemctl enable --now kubelet"),
         { Operation: ClusterOperation.ConfigureClients }
@@ -110,8 +111,9 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
                 "kubeadm generates the manifests. Set etcd's flags in etcd.local.extraArgs of its ClusterConfiguration. All nodes share "
                     + "it, so it must have no node's own address:",
                 $"{Kubectl} -n kube-system edit configmap kubeadm-config"),
-            DataDirectoryWarning,
-            Step(Effect.CorrectsSettings, $"Then, on {Names(facts.Topology.Members)}, one node at a time:", RegenerateManifests),
+            Step(
+                Effect.CorrectsSettings, $"{DataDirectoryWarning}Then, on {Names(facts.Topology.Members)}, one node at a time:",
+                RegenerateManifests),
             $"If etcd is down or rejects writes, first make the same change in {MemberSteps.ManifestPath}, one node at a time."),
     };
 

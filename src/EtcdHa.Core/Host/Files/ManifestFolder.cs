@@ -11,6 +11,7 @@ namespace EtcdHa.Core.Host.Files;
 internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<OtherManifest> OtherEtcds)
 {
     private static readonly string Script = $$"""
+        peer_port() { regular_text "$1" | sed -n 's/.*--listen-peer-urls=.*:\([0-9]*\).*/\1/p'; }
         set --
         for file in {{EtcdTopology.DefaultManifestDirectory}}/*; do
             [ "${file##*/}" != etcd.yaml ] || continue
@@ -19,6 +20,9 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         if [ $# -gt 0 ]; then
             printf 'foreign|%s\n' "$@"
             grep -lE '^  name: "?etcd"?$|component: "?etcd"?$' "$@" | head -n 5 | while IFS= read -r file; do
+                # A pod with another name and another port is a second etcd, such as one for Kubernetes' events.
+                port=$(peer_port {{MemberSteps.ManifestPath}})
+                grep -qE '^  name: "?etcd"?$' "$file" || [ -z "$port" ] || [ "$port" = "$(peer_port "$file")" ] || continue
                 printf 'foreign-etcd|%s|%s\n' "$(regular_text "$file" | base64 -w0)" "$file"
                 [ -L "$file" ] || [ "$(readlink -f {{MemberSteps.ManifestPath}})" != "$(readlink -f "$file")" ] || echo "linked|$file"
             done
