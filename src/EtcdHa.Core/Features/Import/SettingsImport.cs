@@ -4,6 +4,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Import;
 

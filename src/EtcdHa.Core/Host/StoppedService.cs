@@ -1,9 +1,8 @@
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 
-namespace EtcdHa.Core.Features.Import;
+namespace EtcdHa.Core.Host;
 
 /// <summary>The settings with which systemd would start an etcd service that is not running.</summary>
 /// <param name="Version">Null if the program did not report it.</param>

@@ -5,9 +5,8 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Configuration.Yaml;
 using EtcdHa.Core.Documents.StaticPods;
-using EtcdHa.Core.Host;
 
-namespace EtcdHa.Core.Features.Import;
+namespace EtcdHa.Core.Host;
 
 /// <summary>All settings of an etcd that runs as a service, under the names of etcd's flags.</summary>
 internal sealed record ServiceSettings(IReadOnlyList<EtcdNameValue> All)

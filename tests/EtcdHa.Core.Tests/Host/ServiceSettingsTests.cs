@@ -1,6 +1,6 @@
-using EtcdHa.Core.Features.Import;
+using EtcdHa.Core.Host;
 
-namespace EtcdHa.Core.Tests.Features.Import;
+namespace EtcdHa.Core.Tests.Host;
 
 public sealed class ServiceSettingsTests
 {
