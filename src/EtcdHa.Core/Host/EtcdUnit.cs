@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Host;
 internal sealed record EtcdUnit(string Name, string State)
 {
     // A stopped unit has no process that would show its name, so the unit files are searched for etcd's program.
-    private const string FilesFunction = """
+    public const string FilesFunction = """
         etcd_unit_files() {
             grep -lsE '^ExecStart=([^ ]*/|.*bin/)etcd( |$)' \
                 /etc/systemd/system/*.service /usr/lib/systemd/system/*.service /lib/systemd/system/*.service || :

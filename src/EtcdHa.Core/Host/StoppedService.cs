@@ -10,21 +10,40 @@ internal sealed partial record StoppedService(string Unit, ServiceSettings Servi
 {
     public EtcdCommandLine Settings => EtcdCommandLine.Read(Service.All.Select(setting => $"--{setting.Name}={setting.Value}"), [], []);
 
-    // Root runs no program that another user could have replaced.
-    public static HostQuery<StoppedService> Query(string unit) => new(
+    /// <summary>The settings of the next start of each unit that runs etcd, by the unit's name.</summary>
+    public static HostQuery<IReadOnlyDictionary<string, EtcdCommandLine>> AllQuery { get; } = new(
         $$"""
-        {{ServiceSettings.Functions}}
-        show() { systemctl show -p "$1" -- {{PosixShell.Quote(unit)}} | sed 's/^[^=]*=//'; }
+        {{Functions}}
+        {{EtcdUnit.FilesFunction}}
+        for file in $(etcd_unit_files); do
+            case $file in *@.service) ;; *) describe_unit "${file##*/}" ;; esac
+        done
+        """.ReplaceLineEndings("\n"),
+        answer => answer.Values("stopped-unit").Distinct().ToDictionary(unit => unit, unit => Read(unit, answer).Settings));
+
+    private static string Functions => ServiceSettings.Functions + "\n" + """
+        show() { systemctl show -p "$1" -- "$unit" | sed 's/^[^=]*=//'; }
         words() { show ExecStart | sed 's/.* argv\[\]=//; s/ ; .*//' | tr ' ' '\n'; }
         variables() {
             show Environment | tr ' ' '\n'
             show EnvironmentFiles | while read -r file _; do regular_text "$file"; echo; done
         }
-        printf 'stopped-words|%s\n' "$(words | encoded)"
-        printf 'stopped-variables|%s\n' "$(variables | sed -n '/^"*ETCD_/p' | encoded)"
+        describe_unit() {
+            unit=$1
+            printf 'stopped-unit|%s\n' "$unit"
+            printf 'stopped-words-%s|%s\n' "$unit" "$(words | encoded)"
+            printf 'stopped-variables-%s|%s\n' "$unit" "$(variables | sed -n '/^"*ETCD_/p' | encoded)"
+            config=$({ words; variables; } | tr -d '"' | config_file)
+            [ -z "$config" ] || printf 'stopped-config-%s|%s\n' "$unit" "$(regular_text "$config" | encoded)"
+        }
+        """;
+
+    // Root runs no program that another user could have replaced.
+    public static HostQuery<StoppedService> Query(string unit) => new(
+        $$"""
+        {{Functions}}
+        describe_unit {{PosixShell.Quote(unit)}}
         printf 'stopped-folder|%s\n' "$(show WorkingDirectory)"
-        file=$({ words; variables; } | tr -d '"' | config_file)
-        [ -z "$file" ] || printf 'stopped-config|%s\n' "$(regular_text "$file" | encoded)"
         program=$(words | head -n 1)
         if [ "${program##*/}" = etcd ] && [ "$(stat -L -c %u -- "$program")" = 0 ] && [ "$(head -c 2 -- "$program")" != '#!' ]; then
             timeout 10 "$program" --version | sed -n 's/^etcd Version: \([0-9.]*\).*/stopped-version|\1/p'
@@ -35,10 +54,10 @@ internal sealed partial record StoppedService(string Unit, ServiceSettings Servi
     private static StoppedService Read(string unit, HostAnswer answer)
     {
         // A later definition replaces an earlier one, and the command line can refer to the variables.
-        string[] variables = [.. Lines("stopped-variables").Reverse()];
-        IEnumerable<string> words = Lines("stopped-words").Select(word => Reference().Replace(word, ValueOf));
+        string[] variables = [.. Lines($"stopped-variables-{unit}").Reverse()];
+        IEnumerable<string> words = Lines($"stopped-words-{unit}").Select(word => Reference().Replace(word, ValueOf));
         return new(
-            unit, ServiceSettings.Read(words, variables, ServiceSettings.Decode(answer.Value("stopped-config"))),
+            unit, ServiceSettings.Read(words, variables, ServiceSettings.Decode(answer.Value($"stopped-config-{unit}"))),
             answer.Value("stopped-folder")?.TrimStart('-', '!') is ['/', ..] folder ? folder.TrimEnd('/') : "",
             answer.Value("stopped-version"));
 

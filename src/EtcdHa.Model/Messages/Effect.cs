@@ -51,4 +51,7 @@ internal enum Effect
 
     /// <summary>Removes what an unfinished restore has left. Its commands check each host before they start anything.</summary>
     EndsRestore = 1 << 14,
+
+    /// <summary>Lets members reach each other that cannot now.</summary>
+    ConnectsMembers = 1 << 15,
 }

@@ -107,6 +107,11 @@ internal static class CauseFindings
             _ => [byHand],
         };
 
+        if (cause.Id is PortBlocked or PeerCertificateRejected or ClockWrong or AddressMissing)
+        {
+            steps = steps.Select(ConnectingMembers);
+        }
+
         // A member that may not run stays down without this cause too. A closed port or a wrong clock keeps no process from starting.
         bool staysDown = cause.Id is not (PortBlocked or ClockWrong) && !StartVerdict.MayRun(facts, member);
         IEnumerable<EtcdMember> stopped = facts.Topology.Members.Where(one => !staysDown && cause.Stops.Contains(one.Name));
@@ -115,6 +120,12 @@ internal static class CauseFindings
             Stops = [.. stopped.Where(one => StartVerdict.HasUsableData(facts, one)).Select(one => one.Name)],
         };
     }
+
+    private static Proposal ConnectingMembers(Proposal step) => step.Kind == EtcdActionKind.Refresh ? step : step with
+    {
+        Effects = step.Effects | Effect.ConnectsMembers,
+        Alternative = step.Alternative is { } other ? ConnectingMembers(other) : null,
+    };
 
     private static IEnumerable<Proposal> OfAddress(ClusterFacts facts, HostCause cause, HostFacts host)
     {

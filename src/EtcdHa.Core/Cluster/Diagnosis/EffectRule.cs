@@ -24,6 +24,12 @@ internal static class EffectRule
             return [step.Blocked(danger)];
         }
 
+        // After --force-new-cluster, one side tells the members of the other that they were removed, and they exit.
+        if (step.Has(Effect.ConnectsMembers) && (facts.IsSplit || facts.ReturnedHosts.Count > 0))
+        {
+            return [step.Blocked("etcd must first be stopped in the cluster that you give up")];
+        }
+
         // With fresh caches, the kubelets would stop every Pod that the wrong data lacks.
         if (step.Has(Effect.StartsControlPlane | Effect.ChangesObjects) && WhyDataIsOpen(facts) is { } open)
         {
@@ -98,7 +104,7 @@ internal static class EffectRule
         return step.Discarding(
             $"the newer writes in {newer.Path} on {newer.Host} (revision {newer.Revision}), which stay on disk. To keep them, restore "
                 + "that copy instead",
-            Questions.NewerDirectoryIsUnwanted.About(newer.Path));
+            Questions.DirectoryIsUnwanted.About(newer.Path));
     }
 
     // Otherwise the kubelet would keep running etcd from another file.
@@ -111,13 +117,20 @@ internal static class EffectRule
 
     private static Proposal WithStart(ClusterFacts facts, Proposal step)
     {
-        // A step that renames the data puts other data in its place, or lets the member join again.
-        if (!step.Has(Starts) || step.Has(Effect.RenamesData))
+        if (!step.Has(Starts))
         {
             return step;
         }
 
+        // A step that renames the data puts other data in its place, or lets the member join again.
         HostFacts[] hosts = [.. step.Members.Select(facts.HostOf).OfType<HostFacts>()];
+        if (step.Has(Effect.RenamesData))
+        {
+            HostFacts? unsafeUnit = hosts.FirstOrDefault(
+                host => host.UnitSettings is { ForcesNewCluster: true } || host.OtherDirectoryOfUnit(facts.Topology) is not null);
+            return unsafeUnit is null ? step : step.Blocked($"etcd's settings on {unsafeUnit.Member} must be corrected first");
+        }
+
         if (hosts.Any(host => EndsPod(facts, step, host)))
         {
             return step.Blocked("the kubelet would stop the running etcd, because it finds no valid manifest");
@@ -249,7 +262,8 @@ internal static class EffectRule
             return $"the etcd manifests on {host.Member} have different data directories, so one of them must be chosen first";
         }
 
-        bool forcesNewCluster = ManifestsAfter(step, host).Any(manifest => (host.Etcd with { Manifest = manifest }).ForcesNewCluster);
+        bool forcesNewCluster = host.UnitSettings is { ForcesNewCluster: true }
+            || ManifestsAfter(step, host).Any(manifest => (host.Etcd with { Manifest = manifest }).ForcesNewCluster);
         return forcesNewCluster && !step.Has(Effect.CorrectsSettings)
             ? $"{host.Member} would start with --force-new-cluster, and remove all other members"
             : null;
@@ -264,7 +278,7 @@ internal static class EffectRule
         }
 
         string? other = ManifestsAfter(step, host).Where(manifest => !host.Etcd.KeepsItsData(manifest, facts.Topology))
-            .Select(host.Etcd.DataDirectoryOf).FirstOrDefault();
+            .Select(host.Etcd.DataDirectoryOf).FirstOrDefault() ?? host.OtherDirectoryOfUnit(facts.Topology);
         return other is null ? step : step.Discarding(
             $"the writes that {other} lacks, because etcd on {host.Member} then starts from there. Its present data stays on disk",
             Questions.OtherDirectoryIsCorrect.About(other));

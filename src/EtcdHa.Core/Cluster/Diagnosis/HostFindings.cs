@@ -89,6 +89,26 @@ internal static class HostFindings
                 danger.Id == EtcdError.ForceNewClusterSet ? [Reinstall().When(isManaged).OrElse(remedy[0])] : remedy);
         }
 
+        if (host.UnitSettings is { ForcesNewCluster: true })
+        {
+            yield return new Finding(
+                DangerousSetting, Warning, member.Name,
+                $"{host.Unit?.Name} would start etcd with --force-new-cluster, which removes all other members",
+                Proposals.Shell(
+                    Effect.ChangesHost, "Remove that setting from the unit, or from its environment or configuration file.", [member],
+                    "systemctl daemon-reload"));
+        }
+
+        if (host.OtherDirectoryOfUnit(facts.Topology) is { } other)
+        {
+            Proposal back = Proposals.Shell(
+                Effect.ChangesHost, "Set the data directory in etcd's settings back to that of the member's data.", [member],
+                "systemctl daemon-reload");
+            yield return new Finding(
+                DangerousSetting, Warning, member.Name, $"{host.Unit?.Name} would start etcd on {other} instead of the member's data",
+                back.If(Questions.DirectoryIsUnwanted.About(other)));
+        }
+
         bool hasOtherFinding = isManaged || host.OtherEtcdManifests.Count > 0 || host.Etcd.KeepsDataInContainer
             || host.Etcd.MissingMount is not null;
         if (!hasOtherFinding && host.Etcd is { IsRunning: true, Manifest: { } manifest }

@@ -97,7 +97,7 @@ internal static class Questions
     public static readonly Question DataWasReplaced = new(Answer.PresentDataIsWanted, "etcd's data was replaced while the API server ran");
     public static readonly Question SideIsCorrect = new(Answer.PresentDataIsWanted, "the cluster on {0} has the correct data");
     public static readonly Question DiskDataIsUnwanted = new(Answer.PresentDataIsWanted, "etcd should go on without that disk");
-    public static readonly Question NewerDirectoryIsUnwanted = new(Answer.PresentDataIsWanted, "you do not need the data in {0}");
+    public static readonly Question DirectoryIsUnwanted = new(Answer.PresentDataIsWanted, "you do not need the data in {0}");
     public static readonly Question ManifestIsCorrect = new(Answer.PresentDataIsWanted, "{0} has the correct settings");
     public static readonly Question PresentDataIsCorrect =
         new(Answer.PresentDataIsWanted, "you have checked that the data that the cluster serves now ({0}) is correct");

@@ -109,7 +109,7 @@ internal static class QuorumFindings
             PeersDisconnected, Warning, null,
             $"{link.One} and {link.Other} cannot reach each other, so the cluster may lose its quorum if the leader fails",
             Proposals.Manual(
-                Effect.ChangesHost, $"Allow connections between {link.One} and {link.Other} on the peer port.", link.One, link.Other));
+                Effect.ConnectsMembers, $"Allow connections between {link.One} and {link.Other} on the peer port.", link.One, link.Other));
 
     public static IEnumerable<Finding> OfQuorumLoss(ClusterFacts facts)
     {

@@ -120,6 +120,9 @@ internal sealed partial record HostFacts(
     /// <summary>Read only if systemd manages the cluster; null if unknown.</summary>
     public EtcdUnit? Unit { get; init; }
 
+    /// <summary>The settings with which <see cref="Unit"/> would start etcd; null if unknown.</summary>
+    public EtcdCommandLine? UnitSettings { get; init; }
+
     public EtcdUnit? StoppedUnit => IsInstalled ? null : Unit;
 
     /// <summary>The revision and Raft index of the database. Read only for an unhealthy member; null if it is unreadable.</summary>
@@ -192,6 +195,20 @@ internal sealed partial record HostFacts(
 
     public OperationRecord? Recorded(OperationKind kind) => Operations.FirstOrDefault(record => record.Kind == kind);
 
+    /// <summary>Returns the data directory of the unit's next start if it is not the one in use; otherwise null.</summary>
+    public string? OtherDirectoryOfUnit(EtcdTopology topology)
+    {
+        // Each service can have its own directory, so that of the topology counts only if it has data.
+        string? stored = ClusterId is null ? null : topology.DataDirectory;
+        string? present = Etcd.Own is [var running, ..] ? running.Settings["data-dir"] : stored;
+        if (UnitSettings?["data-dir"] is not ['/', ..] next || present is not ['/', ..])
+        {
+            return null;
+        }
+
+        return PodVolumes.Normalize(next) == PodVolumes.Normalize(present) ? null : next;
+    }
+
     public static HostQuery<HostFacts> Query(EtcdTopology topology, EtcdMember member, FactParts parts = FactParts.Hosts)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
@@ -215,6 +232,7 @@ internal sealed partial record HostFacts(
         HostQuery<bool> isStopped = StoppedControlPlane.ForStackedRestore.IsStoppedQuery;
         HostKind kind = HostKind.Of(topology);
         HostQuery<ManifestFolder?> folder = If(FactParts.Causes, ManifestFolder.Query, kind.HasStaticPod);
+        HostQuery<IReadOnlyDictionary<string, EtcdCommandLine>?> units = If(FactParts.Causes, StoppedService.AllQuery, !kind.HasStaticPod);
         HostQuery<KubeadmNode?> node =
             If(FactParts.Faults, KubeadmNode.Query(topology.CertificatesDirectory), kind == HostKind.KubernetesNode);
         HostQuery<IReadOnlyList<OtherDatabase>?> databases = If(FactParts.Copies, OtherDatabase.Query(topology, member));
@@ -231,7 +249,7 @@ internal sealed partial record HostFacts(
             [
                 etcd, certificates, restore, OperationRecord.Query, decisions, texts, ClusterRecord.Query, ScheduledBackup.Query, data,
                 free, holder, timer, kubelet, files, restoreBytes, damage, isStopped, unit, isStacked, folder, node, databases, lost,
-                ApiServerFacts.IsInstalledQuery, recent, moved, configs, dropIn,
+                ApiServerFacts.IsInstalledQuery, recent, moved, configs, dropIn, units,
             ],
         };
 
@@ -258,6 +276,7 @@ internal sealed partial record HostFacts(
                 RestoreBytes = answer.Of(restoreBytes),
                 LogsDamage = answer.Of(damage),
                 Unit = answer.Of(unit),
+                UnitSettings = answer.Of(units)?.GetValueOrDefault(answer.Of(unit)?.Name ?? ""),
                 OtherEtcdManifests = answer.Of(folder)?.OtherEtcds ?? [],
                 OtherDatabases = answer.Of(databases) ?? [],
                 LostHosts = answer.Of(lost) ?? [],

@@ -87,6 +87,17 @@ public sealed partial class HarmTests
     }
 
     [Fact]
+    public void A_port_between_separate_clusters_is_not_opened()
+    {
+        ClusterFacts facts = Casebook.Cases["cause: closed peer port on all hosts"]();
+        facts = facts with { ReturnedHosts = [new("10.0.0.9", 2379, "a1")] };
+
+        EtcdFinding closed = Assert.Single(ClusterDiagnosis.Of(facts), finding => finding.Id == EtcdFindingId.PortBlocked);
+
+        Assert.Equal(EtcdActionTiming.Blocked, Assert.Single(closed.Actions).Timing);
+    }
+
+    [Fact]
     public void A_stop_moves_every_manifest_of_etcd()
     {
         ClusterFacts facts = HazardCases.All["hazard: an equal copy of the manifest on all hosts"]();
@@ -157,6 +168,7 @@ public sealed partial class HarmTests
         public void Run(string command)
         {
             Assert.False(Has(command, "sudo mount ") && host.ClusterId is not null, $"data is hidden by: {command}");
+            Assert.False(host.UnitSettings is not null && Has(command, "start "), $"the unit's dangerous settings apply after: {command}");
             string[] paths = [.. ManifestPath().Matches(command).Select(match => match.Value).Distinct()];
             if (Has(command, "mv -n "))
             {

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
@@ -49,6 +50,8 @@ internal static class HazardCases
         ["hazard: a stopped kubelet and newer data in another directory"]
             = () => Edit(Stacked(Exited), host => WithNewerDirectory(WithoutKubelet(host))),
         ["hazard: etcd was started on another directory after the import"] = () => Edit(Stacked(Up), OnOtherDirectory),
+        ["hazard: a stopped service that forces a new cluster"] = () => WithStoppedService("--force-new-cluster=true"),
+        ["hazard: a stopped service with an old data directory"] = () => WithStoppedService("--data-dir=/var/lib/etcd-restored"),
         ["hazard: expired certificates and a manifest with an old data directory"]
             = () => Edit(Stacked(Up), host => RunningFromCopy(host, OnOldSnapshot)) with { Now = ModelFacts.Now.AddDays(350) },
         ["hazard: a stopped kubelet on a member that forces a new cluster"]
@@ -83,6 +86,13 @@ internal static class HazardCases
         => WithCopy(Changed(host, edit), host.Etcd.Manifest!);
 
     private static HostFacts WithoutKubelet(HostFacts host) => host with { Etcd = host.Etcd with { IsKubeletRunning = false } };
+
+    private static ClusterFacts WithStoppedService(string flag) => Edit(Service(External(Exited, Up, Up)), host => host with
+    {
+        Etcd = host.Etcd with { Manifest = null },
+        Unit = new("etcd.service", "inactive"),
+        UnitSettings = EtcdCommandLine.Read([flag], [], []),
+    });
 
     private static HostFacts OnOtherDirectory(HostFacts host)
     {

@@ -40,6 +40,30 @@ public sealed class ServiceRescueTests(OwnClusters clusters)
     }
 
     [LabFact]
+    public void A_stopped_service_is_not_started_while_its_unit_forces_a_new_cluster()
+    {
+        const string DropIn = "/etc/systemd/system/etcd-member.service.d";
+        var cluster = new HandBuiltCluster(clusters);
+        using IDisposable tools = cluster.InstallTools();
+        using IDisposable units = cluster.RunAsService();
+        using IDisposable fault = cluster.Hosts[2].Inject(
+            $"""
+            systemctl stop etcd-member
+            mkdir -p {DropIn}; printf '[Service]\nEnvironment=ETCD_FORCE_NEW_CLUSTER=true\n' > {DropIn}/force.conf
+            systemctl daemon-reload
+            """,
+            $"rm -f {DropIn}/force.conf; systemctl daemon-reload");
+        using OperatorFolder folder = cluster.Import("");
+
+        Assert.False(IsStartAdvised());
+        cluster.Hosts[2].Root($"rm {DropIn}/force.conf; systemctl daemon-reload");
+        Assert.True(IsStartAdvised());
+
+        bool IsStartAdvised() => folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().NextSteps
+            .Any(step => step is { Kind: EtcdActionKind.Start, Condition: EtcdActionCondition.None });
+    }
+
+    [LabFact]
     public void Services_that_were_dropped_after_a_printed_restore_are_reported_when_they_return()
     {
         const string Restore = "T | Restore-EtcdCluster -FromMember infra0 -SingleMember -LostMember infra1, infra2 -ClusterName prod";
