@@ -22,7 +22,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 
         // The advice quotes an ID that starts with a digit, because PowerShell could read it as a number.
         Assert.Matches($"Remove-EtcdMember -MemberId '?{id}", Run<EtcdAction>(
-            "($topology | Get-EtcdCluster -StagingPath $staging).NextSteps")[0].Command);
+            "($topology | Get-EtcdCluster -StagingPath $staging).NextSteps | Where-Object Condition -eq None")[0].Command);
         Assert.Matches(
             $"^member {id} ", Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Actual);
         Assert.Equal("MemberIdInTopology", Refusal($"Remove-EtcdMember -MemberId {Members()[0].MemberId}"));
