@@ -5,6 +5,7 @@ using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
@@ -36,10 +37,15 @@ internal static class ManifestFindings
             facts.Commands.Refresh().If(Questions.PresentDataIsCorrect.About(facts.PresentData)),
             back.Discarding("the writes in the directory that etcd uses now", Questions.OtherDirectoryIsCorrect.About(directory)));
 
-        static bool IgnoresDatabase(HostFacts host) => host.Data.DatabaseSize is not null && host.Etcd is
+        // A manifest that disagrees with the running etcd has its own finding, and a refresh would not resolve it.
+        bool IgnoresDatabase(HostFacts host)
         {
-            Own: [{ HoldsOtherData: true }], IsDisplaced: false, MissingMount: null, KeepsDataInContainer: false,
-        };
+            HostEtcd etcd = host.Etcd;
+            bool manifestAgrees = etcd.Manifest is null || etcd.KeepsItsData(etcd.Manifest, facts.Topology);
+            bool hasOtherFinding = !manifestAgrees || host.OtherEtcdManifests.Count > 0 || etcd.IsDisplaced || etcd.KeepsDataInContainer
+                || etcd.MissingMount is not null;
+            return !hasOtherFinding && host.Data.DatabaseSize is not null && etcd.Own is [{ HoldsOtherData: true }];
+        }
     }
 
     public static IEnumerable<Finding> OfUnknownSettings(ClusterFacts facts) =>
