@@ -201,7 +201,10 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         {
             Proposal putBack = OnHost(
                 $"Find the control plane's manifests, and move them back to {EtcdTopology.DefaultManifestDirectory}.",
-                ShellSteps.Sudo(Effect.Reads, FileSearch.Command("kube-*.yaml*"))) with { Effects = Effect.StartsControlPlane };
+                ShellSteps.Sudo(Effect.Reads, FileSearch.Command("kube-*.yaml*"))) with
+            {
+                Effects = Effect.StartsControlPlane,
+            };
             yield return Broken($"{ApiServerFacts.Path} does not exist", putBack);
         }
     }

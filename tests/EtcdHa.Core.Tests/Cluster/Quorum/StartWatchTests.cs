@@ -18,8 +18,11 @@ public sealed class StartWatchTests
     {
         var watch = new StartWatch(Topology, hosts: null!, TimeProvider.System);
         HostCause cause =
-            new(EtcdFindingId.PodNotStarted, Member, "no sandbox", Effect.MayStartPod, "Fix it.") { Stops = [Member.Name], IsFinal =
-                isFinal };
+            new(EtcdFindingId.PodNotStarted, Member, "no sandbox", Effect.MayStartPod, "Fix it.")
+            {
+                Stops = [Member.Name],
+                IsFinal = isFinal,
+            };
 
         watch.Add(new([cause with { Occurrence = first }], []));
         Assert.Null(watch.FailureOf(Member));
