@@ -29,15 +29,19 @@ internal static class ManifestFindings
         }
 
         string directory = facts.Topology.DataDirectory;
+        string used = serving[0].Etcd.DataVolume?.HostPath ?? serving[0].Etcd.Settings?["data-dir"] ?? "etcd's directory";
+
+        // A refresh keeps the data directory, so that a wrong manifest cannot hide the data.
+        Proposal edit = Proposals.Manual(Effect.Reads, $"In the topology file, set dataDir to {TerminalText.Line(used)}.");
         Proposal back = Proposals.Manual(
             Effect.CorrectsSettings, $"Set etcd's data directory on {ShellSteps.Hosts} back to {directory}, and restart the API servers.",
             [.. serving.Select(host => host.Member)]);
         yield return new(
             DangerousSetting, Warning, null, $"etcd does not use the data in {directory}, which is the topology's data directory",
-            facts.Commands.Refresh().If(Questions.PresentDataIsCorrect.About(facts.PresentData)),
+            facts.Commands.IfPresentDataIsWanted(edit),
             back.Discarding("the writes in the directory that etcd uses now", Questions.OtherDirectoryIsCorrect.About(directory)));
 
-        // A manifest that disagrees with the running etcd has its own finding, and a refresh would not resolve it.
+        // A manifest that disagrees with the running etcd has its own finding.
         bool IgnoresDatabase(HostFacts host)
         {
             HostEtcd etcd = host.Etcd;

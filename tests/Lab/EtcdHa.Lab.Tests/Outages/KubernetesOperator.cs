@@ -37,6 +37,20 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
 
     public static void RequireOk(OperatorFolder folder) => Assert.Empty(ReadProblems(folder));
 
+    /// <summary>Returns false if the step asks for no edit of the topology's data directory.</summary>
+    public static bool SetDataDirectory(OperatorFolder folder, EtcdAction step)
+    {
+        if (step.Description.Split("set dataDir to ") is not [_, var directory])
+        {
+            return false;
+        }
+
+        string path = folder.Path + "/etcd.yaml";
+        string[] others = [.. File.ReadLines(path).Where(line => !line.StartsWith("dataDir:", StringComparison.Ordinal))];
+        File.WriteAllLines(path, [.. others, $"dataDir: {directory.Trim().TrimEnd('.')}"]);
+        return true;
+    }
+
     public OperatorFolder Import()
     {
         var folder = OperatorFolder.Empty($"{root}/{Guid.NewGuid():N}");
@@ -97,6 +111,11 @@ internal sealed class KubernetesOperator(string root, LabHost? controlPlane)
             string errors = string.Join('\n', result.Errors);
             TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', [.. result.Output, .. result.Warnings, errors]));
             Assert.True(errors.Length == 0 || (ExpectedError is { } words && errors.Contains(words, StringComparison.Ordinal)), errors);
+            return;
+        }
+
+        if (SetDataDirectory(folder, step))
+        {
             return;
         }
 

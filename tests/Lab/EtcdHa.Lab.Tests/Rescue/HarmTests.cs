@@ -122,10 +122,13 @@ public sealed class HarmTests(OwnClusters clusters)
             }
             else if (ShellAdvice.CommandsIn(step.Description).Length > 0)
             {
+                // The kubelet restarts etcd a moment after the commands have returned.
+                string before = node.Root("pgrep -x etcd || :");
                 ShellAdvice.Follow(step.Description, [node]);
+                LabClock.Poll(15, () => node.Root("pgrep -x etcd || :"), now => now != before);
                 LabClock.Poll(60, () => witness.HealthyClusters().Count, healthy => healthy == 1);
             }
-            else
+            else if (!Outages.KubernetesOperator.SetDataDirectory(folder, step))
             {
                 node.Root(byHand ?? ":");
             }
