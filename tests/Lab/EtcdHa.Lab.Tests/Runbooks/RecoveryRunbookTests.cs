@@ -19,7 +19,7 @@ public sealed class RecoveryRunbookTests(OwnClusters clusters) : RunbookTest(clu
             $"$t = Import-EtcdTopology ./etcd.yaml; $t.Members = [EtcdHa.EtcdMember[]] $t.Members[0, 1]; $t | {Restore} -Rollback"));
         using (Faults.StoppedKubelet(Members[2]))
         {
-            Assert.Equal("QuorumAtRisk", ErrorOf($"{Restore} -Rollback"));
+            Assert.Equal("QuorumAtRisk", ErrorOf($"Import-EtcdTopology ./etcd.yaml | {Restore} -Rollback"));
         }
 
         string stale = ApiServer.ReadyProcess(ControlPlane);
