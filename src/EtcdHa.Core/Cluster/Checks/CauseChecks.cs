@@ -205,8 +205,10 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         bool isSix = Member.Address.Contains(':', StringComparison.Ordinal);
         string[] candidates = [.. Addresses.Where(address => address.Contains(':', StringComparison.Ordinal) == isSix)];
         string?[] hints = [MemberUrl.Parse(Symptoms.Etcd.Settings?["listen-peer-urls"] ?? "")?.Host, Member.SshTarget?.HostName];
-        return Of(AddressMissing, failed, stops: true) with
+        HostCause cause = Of(AddressMissing, failed, stops: true);
+        return cause with
         {
+            Effects = cause.Effects | Effect.ConnectsMembers,
             NewAddress = hints.FirstOrDefault(candidates.Contains) ?? (candidates is [var only] ? only : null),
         };
     }

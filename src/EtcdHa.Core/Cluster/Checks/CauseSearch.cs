@@ -204,7 +204,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         };
 
         HostCause Blocked(string evidence, Message task, params CommandLine[] opening)
-            => new(PortBlocked, host.Member, evidence, Effect.ChangesHost, task, opening);
+            => new(PortBlocked, host.Member, evidence, Effect.ChangesHost | Effect.ConnectsMembers, task, opening);
     }
 
     // A wrong clock alone does not stop etcd. It does if the certificates seem not yet valid, or expired.
@@ -216,7 +216,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         where failed is not null && all.Any(other => other.IsSuspect)
         select new HostCause(
             ClockWrong, host.Member, failed.Finding + (isInvalid ? ", so the host takes valid certificates for invalid" : ""),
-            Effect.ChangesHost, "Synchronize the clock, and check the result.",
+            Effect.ChangesHost | Effect.ConnectsMembers, "Synchronize the clock, and check the result.",
             ShellSteps.Sudo(Effect.ChangesHost, "timedatectl set-ntp true", "timedatectl"))
         {
             Stops = isInvalid && host.IsSuspect ? [host.Member.Name] : [],
@@ -232,7 +232,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
         select new HostCause(
             PeerCertificateRejected, host.Member,
             $"its peer certificate is rejected by {string.Join(", ", rejections.Select(r => r.Member))}: {rejections[0].Error}",
-            Effect.ReplacesKeys,
+            Effect.ReplacesKeys | Effect.ConnectsMembers,
             $"Issue a peer certificate for {host.Member} that the cluster's CA signs, with the host's address as a SAN.")
         {
             Stops = [host.Member.Name],

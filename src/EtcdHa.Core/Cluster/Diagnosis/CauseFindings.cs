@@ -107,7 +107,7 @@ internal static class CauseFindings
             _ => [byHand],
         };
 
-        if (cause.Id is PortBlocked or PeerCertificateRejected or ClockWrong or AddressMissing)
+        if (cause.Effects.HasFlag(Effect.ConnectsMembers))
         {
             steps = steps.Select(ConnectingMembers);
         }

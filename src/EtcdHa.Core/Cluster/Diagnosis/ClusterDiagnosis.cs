@@ -17,7 +17,7 @@ internal static class ClusterDiagnosis
         DiskErrorFindings.Of,
         DiskErrorFindings.OfRecordsAndBackups,
         ManifestFindings.Of,
-        ManifestFindings.OfOtherDirectory,
+        DataDirectoryFindings.Of,
         UnfinishedFindings.OfMigration,
         DuplicateManifestFindings.OfStoppedMembers,
         CauseFindings.Of,

@@ -24,7 +24,7 @@ internal static class EffectRule
             return [step.Blocked(danger)];
         }
 
-        // After --force-new-cluster, one side tells the members of the other that they were removed, and they exit.
+        // After --force-new-cluster, the members of the other cluster exit as soon as they learn that they were removed.
         if (step.Has(Effect.ConnectsMembers) && (facts.IsSplit || facts.ReturnedHosts.Count > 0))
         {
             return [step.Blocked("etcd must first be stopped in the cluster that you give up")];

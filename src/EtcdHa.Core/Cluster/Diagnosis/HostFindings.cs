@@ -99,28 +99,6 @@ internal static class HostFindings
                     "systemctl daemon-reload"));
         }
 
-        if (host.OtherDirectoryOfUnit(facts.Topology) is { } other)
-        {
-            Proposal back = Proposals.Shell(
-                Effect.ChangesHost, "Set the data directory in etcd's settings back to that of the member's data.", [member],
-                "systemctl daemon-reload");
-            yield return new Finding(
-                DangerousSetting, Warning, member.Name, $"{host.Unit?.Name} would start etcd on {other} instead of the member's data",
-                back.If(Questions.DirectoryIsUnwanted.About(other)));
-        }
-
-        bool hasOtherFinding = isManaged || host.OtherEtcdManifests.Count > 0 || host.Etcd.KeepsDataInContainer
-            || host.Etcd.MissingMount is not null;
-        if (!hasOtherFinding && host.Etcd is { IsRunning: true, Manifest: { } manifest }
-            && !host.Etcd.KeepsItsData(manifest, facts.Topology))
-        {
-            string next = host.Etcd.DataDirectoryOf(manifest)!;
-            string task = $"In {MemberSteps.ManifestPath} on {member}, set the hostPath of the data volume back to the directory in use.";
-            yield return new Finding(
-                DangerousSetting, Warning, member.Name, $"etcd does not use the data in {next}, but its manifest would start it from there",
-                Proposals.Manual(Effect.ChangesHost, task, member).If(Questions.PresentDataIsCorrect.About(facts.PresentData)));
-        }
-
         if (isHealthy && !host.Etcd.IsKubeletRunning && facts.Topology.ManagedBy != EtcdManager.Systemd)
         {
             yield return new Finding(

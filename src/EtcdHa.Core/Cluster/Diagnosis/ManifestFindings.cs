@@ -19,39 +19,6 @@ internal static class ManifestFindings
         .Select(host => OfVolume(facts, host) ?? OfMoved(facts, host) ?? OfMissing(facts, host) ?? OfInvalid(facts, host))
         .OfType<Finding>();
 
-    /// <summary>Reports a cluster that another tool has started on other data than that of the import.</summary>
-    public static IEnumerable<Finding> OfOtherDirectory(ClusterFacts facts)
-    {
-        HostFacts[] serving = [.. facts.OwnHosts.Where(host => facts.IsHealthy(host.Member))];
-        if (facts.Topology.ManagedBy == EtcdManager.EtcdHa || serving.Length == 0 || !serving.All(IgnoresDatabase))
-        {
-            yield break;
-        }
-
-        string directory = facts.Topology.DataDirectory;
-        string used = serving[0].Etcd.DataVolume?.HostPath ?? serving[0].Etcd.Settings?["data-dir"] ?? "etcd's directory";
-
-        // A refresh keeps the data directory, so that a wrong manifest cannot hide the data.
-        Proposal edit = Proposals.Manual(Effect.Reads, $"In the topology file, set dataDir to {TerminalText.Line(used)}.");
-        Proposal back = Proposals.Manual(
-            Effect.CorrectsSettings, $"Set etcd's data directory on {ShellSteps.Hosts} back to {directory}, and restart the API servers.",
-            [.. serving.Select(host => host.Member)]);
-        yield return new(
-            DangerousSetting, Warning, null, $"etcd does not use the data in {directory}, which is the topology's data directory",
-            facts.Commands.IfPresentDataIsWanted(edit),
-            back.Discarding("the writes in the directory that etcd uses now", Questions.OtherDirectoryIsCorrect.About(directory)));
-
-        // A manifest that disagrees with the running etcd has its own finding.
-        bool IgnoresDatabase(HostFacts host)
-        {
-            HostEtcd etcd = host.Etcd;
-            bool manifestAgrees = etcd.Manifest is null || etcd.KeepsItsData(etcd.Manifest, facts.Topology);
-            bool hasOtherFinding = !manifestAgrees || host.OtherEtcdManifests.Count > 0 || etcd.IsDisplaced || etcd.KeepsDataInContainer
-                || etcd.MissingMount is not null;
-            return !hasOtherFinding && host.Data.DatabaseSize is not null && etcd.Own is [{ HoldsOtherData: true }];
-        }
-    }
-
     public static IEnumerable<Finding> OfUnknownSettings(ClusterFacts facts) =>
         from member in facts.Topology.Members
         where member.UnknownSettings is not null

@@ -1,5 +1,3 @@
-using System.Buffers.Text;
-using System.Text;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Transport.Shell;
 
@@ -19,9 +17,9 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         done
         if [ $# -gt 0 ]; then
             printf 'foreign|%s\n' "$@"
+            port=$(peer_port {{MemberSteps.ManifestPath}})
             grep -lE '^  name: "?etcd"?$|component: "?etcd"?$' "$@" | head -n 5 | while IFS= read -r file; do
                 # A pod with another name and another port is a second etcd, such as one for Kubernetes' events.
-                port=$(peer_port {{MemberSteps.ManifestPath}})
                 grep -qE '^  name: "?etcd"?$' "$file" || [ -z "$port" ] || [ "$port" = "$(peer_port "$file")" ] || continue
                 printf 'foreign-etcd|%s|%s\n' "$(regular_text "$file" | base64 -w0)" "$file"
                 [ -L "$file" ] || [ "$(readlink -f {{MemberSteps.ManifestPath}})" != "$(readlink -f "$file")" ] || echo "linked|$file"
@@ -35,7 +33,7 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         Script, answer => answer.Value("folder") is null ? null : new(answer.Values("foreign"), [.. OtherEtcdsIn(answer)]));
 
     private static IEnumerable<OtherManifest> OtherEtcdsIn(RemoteAnswer answer) => answer.Rows("foreign-etcd", 2)
-        .Select(row => new OtherManifest(row[1], Base64.IsValid(row[0]) ? Encoding.UTF8.GetString(Convert.FromBase64String(row[0])) : "")
+        .Select(row => new OtherManifest(row[1], ServiceSettings.Decode(row[0]) ?? "")
         {
             IsLinkTarget = answer.Value("linked") == row[1],
         });
