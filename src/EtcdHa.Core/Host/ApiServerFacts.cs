@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Host;
 internal sealed record ApiServerFacts(
     ApiServerManifest? Manifest, string Text, PathState File, IReadOnlyList<ApiServerProcess> Processes, bool IsKubeletRunning)
 {
-    // Of each command line, only --etcd-servers is sent to the workstation.
+    // Of each command line, only --etcd-servers and the path of the EncryptionConfiguration are sent to the workstation.
     private const string Script = $$"""
         ! [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] ||
             printf 'apiserver-manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"
@@ -28,6 +28,16 @@ internal sealed record ApiServerFacts(
             servers=$({ tr '\000\n' '\n ' < "$process/cmdline"; } 2>/dev/null |
                 sed -n -e '/^--etcd[-_]servers=/p' -e '/^--etcd[-_]servers$/{' -e p -e n -e p -e '}' | tr '\n' '\037') || continue
             printf 'server|%s|%s|%s\n' "$id" "${20}" "$servers"
+            words=$({ tr '\000' '\n' < "$process/cmdline"; } 2>/dev/null) || continue
+            if printf '%s\n' "$words" | grep -qE '^--encryption-provider-config-automatic-reload(=true)?$'; then continue; fi
+            file=$(printf '%s\n' "$words" | sed -n 's/^--encryption-provider-config=//p' | tail -n 1)
+            [ -n "$file" ] || continue
+            started=$(($(sed -n 's/^btime //p' /proc/stat) + ${20} / $(getconf CLK_TCK) + 1))
+            # A container still sees the old file if a mounted file was replaced.
+            for seen in "$file" "$process/root$file"; do
+                changed=$(stat -L -c %Y -- "$seen" 2>/dev/null) || continue
+                [ "$changed" -le "$started" ] || printf 'newer-encryption-%s|%s\n' "$id" "$file"
+            done
         done
         """;
 
@@ -59,15 +69,21 @@ internal sealed record ApiServerFacts(
             ApiServerManifest.Read(text),
             text,
             answer.State.Paths[Path],
-            [
-                .. answer.Rows("server", 3).Select(f => new ApiServerProcess(
-                    int.Parse(f[0], CultureInfo.InvariantCulture),
-                    long.Parse(f[1], CultureInfo.InvariantCulture),
-                    ApiServerManifest.ServersOf(f[2].Split('\x1f', StringSplitOptions.RemoveEmptyEntries).Select(TerminalText.Sanitize)))),
-            ],
+            [.. answer.Rows("server", 3).Select(row => ReadProcess(answer, row))],
             answer.State.Units[MemberSteps.KubeletUnit].IsRunning)
         {
             OtherManifest = answer.Value("apiserver-copy"),
+        };
+    }
+
+    private static ApiServerProcess ReadProcess(HostAnswer answer, string[] row)
+    {
+        IEnumerable<string> arguments = row[2].Split('\x1f', StringSplitOptions.RemoveEmptyEntries).Select(TerminalText.Sanitize);
+        return new(
+            int.Parse(row[0], CultureInfo.InvariantCulture), long.Parse(row[1], CultureInfo.InvariantCulture),
+            ApiServerManifest.ServersOf(arguments))
+        {
+            NewerEncryptionFile = answer.Value($"newer-encryption-{row[0]}"),
         };
     }
 }
@@ -75,4 +91,8 @@ internal sealed record ApiServerFacts(
 /// <summary>A running API server process on a control plane host.</summary>
 /// <param name="StartedAt">Clock ticks since boot. Together with the ID, it identifies the process.</param>
 /// <param name="Servers">The etcd endpoints on the process's command line.</param>
-internal sealed record ApiServerProcess(int Id, long StartedAt, IReadOnlyList<string> Servers);
+internal sealed record ApiServerProcess(int Id, long StartedAt, IReadOnlyList<string> Servers)
+{
+    /// <summary>The EncryptionConfiguration, if it was changed after the process had read it; otherwise null.</summary>
+    public string? NewerEncryptionFile { get; init; }
+}

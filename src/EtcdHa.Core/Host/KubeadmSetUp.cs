@@ -7,17 +7,25 @@ internal static class KubeadmSetUp
 {
     /// <summary>The result is null for an unfinished kubeadm init, and for a node that kubeadm has not set up.</summary>
     /// <remarks>
-    /// kubelet.conf names the rotated certificate only after a join, or after the phase kubelet-finalize, which follows upload-config. The
-    /// certificates are older, but kubeadm init and the kubelet write them before the namespace kube-system exists.
+    /// kubeadm init writes kubelet.conf and the kubelet's first certificate before the namespace kube-system exists, so these alone show
+    /// nothing. kubelet.conf names the rotated certificate only after a join, or after the phase kubelet-finalize, which follows
+    /// upload-config. It is newer than the kubelet's flags if it was replaced later. A second certificate needs a working cluster.
     /// </remarks>
     public static HostQuery<DateTimeOffset?> Query { get; } = new(
         """
-        if [ -f /var/lib/kubelet/kubeadm-flags.env ] && [ -f /etc/kubernetes/admin.conf ] &&
-            grep -qs '^ *client-certificate: .*/kubelet-client-current.pem' /etc/kubernetes/kubelet.conf; then
-            date -r /etc/kubernetes/kubelet.conf '+kubeadm-set-up|%s'
+        flags=/var/lib/kubelet/kubeadm-flags.env kubeconfig=/etc/kubernetes/kubelet.conf
+        if [ -f $flags ] && [ -f /etc/kubernetes/admin.conf ]; then
+            if grep -qs '^ *client-certificate: .*/kubelet-client-current.pem' $kubeconfig || [ $kubeconfig -nt $flags ]; then
+                date -r $kubeconfig '+kubeadm-set-up|%s'
+            fi
+            set -- /var/lib/kubelet/pki/kubelet-client-[0-9]*.pem
+            [ $# -lt 2 ] || date -r "$2" '+kubeadm-set-up|%s'
         fi
         """.ReplaceLineEndings("\n"),
-        answer => uint.TryParse(answer.Value("kubeadm-set-up"), CultureInfo.InvariantCulture, out uint seconds) && seconds > 0
+        answer => answer.Values("kubeadm-set-up").Min(ParseTime));
+
+    private static DateTimeOffset? ParseTime(string text)
+        => uint.TryParse(text, CultureInfo.InvariantCulture, out uint seconds) && seconds > 0
             ? DateTimeOffset.FromUnixTimeSeconds(seconds)
-            : null);
+            : null;
 }

@@ -54,4 +54,7 @@ internal enum Effect
 
     /// <summary>Lets members reach each other that cannot now.</summary>
     ConnectsMembers = 1 << 15,
+
+    /// <summary>Ends a running API server, which then forgets the encryption keys that it has read.</summary>
+    StopsApiServer = 1 << 16,
 }

@@ -55,4 +55,24 @@ public sealed class ApiServerFactsTests
         Assert.Contains(found.Processes, p => p.Id == own.Id && p.Servers.SequenceEqual(["https://10.0.0.6:2379"]));
         Assert.DoesNotContain(found.Processes, p => p.Id == tenant.Id);
     }
+
+    [Theory]
+    [InlineData(-60, "--v=1", false)]
+    [InlineData(60, "--v=1", true)]
+    [InlineData(60, "--encryption-provider-config-automatic-reload=true", false)]
+    public async Task An_encryption_configuration_that_the_API_server_has_not_read_is_reported(int seconds, string flag, bool isReported)
+    {
+        const string Configuration = "/etc/kubernetes/enc.yaml";
+        await using TestHost host = await TestHost.CreateAsync();
+        host.Install("kube-apiserver", "read -r end");
+        host.Write(Configuration, "");
+        File.SetLastWriteTimeUtc(host[Configuration], DateTime.UtcNow.AddSeconds(seconds));
+        using HostProcess server
+            = host.Start(Path.Combine(host.Shell.Bin, "kube-apiserver"), $"--encryption-provider-config={Configuration}", flag);
+        await HangGuard.UntilAsync(() => server.Name == "kube-apiserver");
+
+        ApiServerFacts found = await host.Session.QueryAsync(ApiServerFacts.Query, TestContext.Current.CancellationToken);
+
+        Assert.Equal(isReported ? Configuration : null, found.Processes.Single(p => p.Id == server.Id).NewerEncryptionFile);
+    }
 }

@@ -27,4 +27,32 @@ public sealed class KubeadmSetUpTests
 
         Assert.Equal(isSetUp ? written : null, found);
     }
+
+    [Theory]
+    [InlineData(0, 1, null)]
+    [InlineData(5, 1, 5)]
+    [InlineData(0, 3, 2)]
+    [InlineData(5, 3, 2)]
+    public async Task A_replaced_kubeconfig_or_a_rotated_certificate_shows_an_earlier_set_up(int kubeconfigDay, int certificates, int? day)
+    {
+        DateTimeOffset init = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
+        await using TestHost host = await TestHost.CreateAsync();
+        Write("/etc/kubernetes/admin.conf", 0);
+        Write("/etc/kubernetes/kubelet.conf", kubeconfigDay);
+        Write("/var/lib/kubelet/kubeadm-flags.env", 1);
+        for (int i = 1; i <= certificates; i++)
+        {
+            Write($"/var/lib/kubelet/pki/kubelet-client-2023-11-1{i}-00-00-00.pem", i);
+        }
+
+        DateTimeOffset? found = await host.Session.QueryAsync(KubeadmSetUp.Query, TestContext.Current.CancellationToken);
+
+        Assert.Equal(day is null ? null : init.AddDays(day.Value), found);
+
+        void Write(string path, int days)
+        {
+            host.Write(path, "");
+            File.SetLastWriteTimeUtc(host[path], init.AddDays(days).UtcDateTime);
+        }
+    }
 }

@@ -1,6 +1,8 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Files;
 using EtcdHa.Core.Tests.Configuration.Topology;
+using EtcdHa.Core.Tests.Features.Preflight;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Tests.Host.FakeWorkloads;
 
@@ -118,6 +120,22 @@ public sealed class ProcessScanTests
         host.Unit(pid: isMainProcess ? etcd.Id : 1);
 
         Assert.Equal(etcd.Id, Assert.Single(await EtcdsAsync(host)).Id);
+    }
+
+    // The advice for a port that is in use would otherwise make root disable the system's service of that name.
+    [Theory]
+    [InlineData("/system.slice/haproxy.service", "haproxy.service")]
+    [InlineData("/user.slice/user-1001.slice/user@1001.service/app.slice/haproxy.service", "")]
+    public async Task Only_a_system_service_is_named_as_the_owner_of_a_port(string cgroup, string service)
+    {
+        await using TestHost host = await CreateAsync();
+        using HostProcess owner = await host.StartOnHostAsync("httpd", cgroup, user: 1001);
+        host.Install("ss", $"echo 'LISTEN 0 9 0.0.0.0:2381 0.0.0.0:* users:((\"httpd\",pid={owner.Id},fd=3))'");
+        HostQuery ports = new PortCheck().Query(HostCheckSamples.Subject());
+
+        HostAnswer answer = await host.Session.QueryAsync(new HostQuery<HostAnswer>("", all => all) { Needs = [ports] }, Token);
+
+        Assert.Equal(service, Assert.Single(answer.Rows("process", 3))[1]);
     }
 
     [Fact]

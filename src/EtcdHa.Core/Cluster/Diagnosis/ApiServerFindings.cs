@@ -292,7 +292,8 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             OnHost(
                 "Move that file out of the folder.",
                 [
-                    .. ShellSteps.Sudo(Effect.StartsControlPlane, $"mv -b -- {PosixShell.Word(copy)} {KubeadmNode.Folder}/"),
+                    .. ShellSteps.Sudo(
+                        Effect.StopsApiServer | Effect.StartsControlPlane, $"mv -b -- {PosixShell.Word(copy)} {KubeadmNode.Folder}/"),
                     ShellSteps.RestartKubelet,
                 ])),
         { Processes: [], IsKubeletRunning: false } => Broken(

@@ -68,7 +68,8 @@ internal static class DataDirectoryFindings
     {
         string task = $"In {MemberSteps.ManifestPath} on {host.Member}, set the hostPath of the data volume back to the directory in use.";
         return new(
-            DangerousSetting, Warning, host.Member.Name, $"etcd does not use the data in {next}, but its manifest would start it from there",
+            DangerousSetting, Warning, host.Member.Name,
+            $"etcd does not use the data in {next}, but its manifest would start it from there",
             facts.Commands.IfPresentDataIsWanted(Proposals.Manual(Effect.ChangesHost, task, host.Member)));
     }
 

@@ -49,6 +49,7 @@ internal static class EffectRule
         step = WithStop(facts, step);
         step = WithStart(facts, step);
         step = WithNewerDirectory(facts, step);
+        step = WithEncryptionKeys(facts, step);
         return [WithAllManifestsMoved(facts, step)];
     }
 
@@ -86,11 +87,45 @@ internal static class EffectRule
 
     private static Proposal WithStop(ClusterFacts facts, Proposal step)
     {
+        EtcdMember[] lastHolders = [.. facts.WithOnlyCopy(step.Members).Where(RunsWithDeletedData)];
+        if (step.Has(Effect.StopsEtcd) && step.DataLoss.Length == 0 && lastHolders.Length > 0)
+        {
+            string names = Proposals.Names(lastHolders);
+            return step.Discarding(
+                $"the data of {names}, whose files were deleted, unless you first run Backup-EtcdCluster",
+                Questions.MemberDataIsUnwanted.About(names));
+        }
+
         // Without its disk, etcd serves the wrong data.
         int serving = step.Members.Count(member => facts.IsHealthy(member) && facts.HostOf(member)?.Etcd.MissingMount is null);
         bool endsQuorum = step.Has(Effect.StopsEtcd) && facts.HasQuorum && serving > facts.Quorum.FaultTolerance;
         bool isAsked = step.DataLoss.Length > 0 || step.Answers.HasFlag(EtcdActionCondition.EarlierDataIsWanted);
         return endsQuorum && !isAsked ? step.If(Questions.OutageIsAcceptable) : step;
+
+        bool RunsWithDeletedData(EtcdMember member)
+            => NextStartRule.RunsWithDeletedData(facts.Topology, member, facts.HostOf(member)?.Etcd);
+    }
+
+    // A running API server may have the only copy of a key that is no longer in its file.
+    private static Proposal WithEncryptionKeys(ClusterFacts facts, Proposal step)
+    {
+        if (!step.Has(Effect.StopsApiServer) || step.DataLoss.Length > 0)
+        {
+            return step;
+        }
+
+        foreach (ControlPlaneCheck host in facts.ControlPlane)
+        {
+            if (host.ApiServer?.Processes is [{ NewerEncryptionFile: { } file }, ..])
+            {
+                return step.Discarding(
+                    $"any object whose encryption key was removed from {file} on {host.Host} after the API server started. To keep such "
+                        + "objects, first save them with kubectl get",
+                    Questions.FileHasAllKeys.About(file));
+            }
+        }
+
+        return step;
     }
 
     // The running cluster would soon pass that directory's revision, and nothing would then show the loss.

@@ -389,9 +389,14 @@ internal static class MemberFindings
         Proposal refresh = facts is { Topology.IsMemberListGuessed: true, MemberList: [_] }
             ? facts.Commands.ConfirmMemberList()
             : facts.Commands.AcceptRunningMembers();
-        return state == EtcdMemberState.Removed
-            ? [add.OrElse(refresh), remove]
-            : [refresh, add.If(Questions.ShouldBeMember.About(member))];
+        if (state != EtcdMemberState.Removed)
+        {
+            return [refresh, add.If(Questions.ShouldBeMember.About(member))];
+        }
+
+        // After the refresh, the status would no longer show the member's data.
+        Proposal drop = mayHaveOnlyCopy ? refresh.If(Questions.MemberDataIsUnwanted.About(member)) : refresh;
+        return [add.OrElse(drop), remove];
     }
 
     private static IEnumerable<Finding> NotInTopology(ClusterFacts facts) =>

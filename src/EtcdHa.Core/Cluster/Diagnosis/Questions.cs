@@ -60,6 +60,7 @@ internal static class Questions
     public static readonly Question DirectoryHasWantedData = new(Answer.DataIsUnwanted, "{0} has the data that you want");
     public static readonly Question MemberDataIsUnwanted = new(Answer.DataIsUnwanted, "the data of {0} is not needed");
     public static readonly Question MemberHasCorrectData = new(Answer.DataIsUnwanted, "{0} has the correct data");
+    public static readonly Question FileHasAllKeys = new(Answer.DataIsUnwanted, "{0} still has every key that is in use");
     public static readonly Question NoSideIsCorrect = new(Answer.DataIsUnwanted, "no side has the correct data");
 
     public static readonly Question DatabaseStaysLarge = new(Answer.ProblemPersists, "the database stays too large");

@@ -25,7 +25,9 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
     /// </summary>
     public static CommandLine[] RestartControlPlane { get; } =
     [
-        .. Sudo(Effect.StartsControlPlane, Shell("pkill -KILL --ns 1 --nslist net -x \"kube-(apiserver|controller|scheduler)\" || :")),
+        .. Sudo(
+            Effect.StopsApiServer | Effect.StartsControlPlane,
+            Shell("pkill -KILL --ns 1 --nslist net -x \"kube-(apiserver|controller|scheduler)\" || :")),
         RestartKubelet,
     ];
 

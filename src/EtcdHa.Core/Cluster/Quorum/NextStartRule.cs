@@ -36,6 +36,16 @@ internal static class NextStartRule
         => host is { IsRunning: true } && (host.LacksDataFiles || host.Own.Any(etcd => etcd.HoldsDeletedData))
             && DataUnavailable(member.Name, topology, member, host) is null;
 
+    /// <summary>Checks a host before its kubelet starts. The kubelet removes every pod for which it finds no valid manifest.</summary>
+    public static EtcdHostException? WithoutManifest(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
+    {
+        bool isKeptByStoppedKubelet = !host.IsKubeletRunning && host.Own.Any(etcd => etcd.Container.Length > 0);
+        bool hasValidManifest = host.Manifest is not null && host.NextStart is not null;
+        return isKeptByStoppedKubelet && !hasValidManifest
+            ? new(EtcdError.KubeletWouldStopEtcd, hostName, MemberSteps.ManifestPath) { Subject = member }
+            : null;
+    }
+
     /// <summary>Checks a host before its member is uninstalled.</summary>
     public static EtcdHostException? ForRemoval(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataElsewhere(hostName, topology, member, host);

@@ -53,7 +53,8 @@ internal record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMemb
     public EtcdHaException? Refusal(ClusterFacts facts) => SafetyRules.Refusal(facts, this) ?? OwnRefusal(facts);
 
     /// <summary>Returns the error of the first precondition that fails, without the rules that all operations share.</summary>
-    public virtual EtcdHaException? OwnRefusal(ClusterFacts facts) => null;
+    public virtual EtcdHaException? OwnRefusal(ClusterFacts facts)
+        => Operation == ClusterOperation.ConfigureKubelet ? facts.HostRefusal(Targets, NextStartRule.WithoutManifest) : null;
 
     /// <summary>
     /// Returns what the operation would wait for or miss, although it would not be refused at once, as a clause; null if it is ready.

@@ -98,6 +98,42 @@ public sealed partial class HarmTests
     }
 
     [Fact]
+    public void A_restart_of_an_API_server_whose_encryption_configuration_has_changed_states_the_loss()
+    {
+        ClusterFacts facts =
+            Casebook.Cases["kubernetes: a restart is needed, and the encryption configuration is newer than the API server"]();
+
+        Proposal renew = Assert.Single(EffectRule.Apply(
+            facts with { ControlPlane = [facts.ControlPlane[0] with { Answers = null }] },
+            Proposals.Shell("Renew.", [], KubeadmInstructions.RenewAll)));
+
+        Assert.Contains("/etc/kubernetes/enc/enc.yaml", renew.DataLoss, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_stop_of_the_only_etcd_that_has_its_deleted_files_open_states_the_loss()
+    {
+        ClusterFacts facts = HazardCases.All["hazard: a copy of the manifest while etcd runs on deleted files"]();
+
+        Proposal stop = Assert.Single(EffectRule.Apply(facts, facts.Commands.StopByHand("Stop etcd.", [facts.Hosts[0]])));
+
+        Assert.Contains("Backup-EtcdCluster", stop.DataLoss, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_cmdlet_does_not_start_a_kubelet_that_would_stop_an_etcd_without_a_manifest()
+    {
+        ClusterFacts facts = FactEdits.Healthy.WithHosts(host => host with
+        {
+            Etcd = host.Etcd with { Manifest = null, IsKubeletRunning = false, Own = [host.Etcd.Own[0] with { Container = "c0ffee" }] },
+        });
+
+        EtcdHaException? refusal = new ChangeRequest(ClusterOperation.ConfigureKubelet, facts.Topology.Members).Refusal(facts);
+
+        Assert.Equal("KubeletWouldStopEtcd", refusal?.ErrorId);
+    }
+
+    [Fact]
     public void A_stop_moves_every_manifest_of_etcd()
     {
         ClusterFacts facts = HazardCases.All["hazard: an equal copy of the manifest on all hosts"]();

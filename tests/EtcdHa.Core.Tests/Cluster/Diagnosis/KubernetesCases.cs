@@ -76,6 +76,8 @@ internal static class KubernetesCases
             = () => With(Idle, Host(Exited, Down with { Endpoints = [Working.Endpoints[0] with { Error = "no answer within 5 s" }] })),
         ["kubernetes: an expired client certificate"]
             = () => With(Idle, Host(Exited, Down) with { Certificates = [Client(EtcdCertificateState.Expired, "expired")] }),
+        ["kubernetes: a restart is needed, and the encryption configuration is newer than the API server"] = () => With(
+            Used, Host(WithNewerEncryption, Working with { CacheRevision = 900, EtcdRevision = 200 })),
         ["kubernetes: no broken link"] = () => With(Idle, Host(Exited, Down with { LastErrors = "unknown flag: --typo" })),
         ["kubernetes: a dead control plane endpoint"] = ()
             => With(Used, Host(Running, Working with { EndpointError = "no route to host" })),
@@ -120,6 +122,9 @@ internal static class KubernetesCases
     };
 
     private static EtcdMember First => Healthy.Topology.Members[0];
+
+    private static ApiServerFacts WithNewerEncryption
+        => Running with { Processes = [new(1, 1, []) { NewerEncryptionFile = "/etc/kubernetes/enc/enc.yaml" }] };
 
     private static ApiServerAnswers Working => new([new("https://10.0.0.6:2379", First)]) { Works = true };
 
