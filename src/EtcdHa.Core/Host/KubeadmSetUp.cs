@@ -15,6 +15,7 @@ internal static class KubeadmSetUp
         """
         flags=/var/lib/kubelet/kubeadm-flags.env kubeconfig=/etc/kubernetes/kubelet.conf
         if [ -f $flags ] && [ -f /etc/kubernetes/admin.conf ]; then
+            # shellcheck disable=SC3013
             if grep -qs '^ *client-certificate: .*/kubelet-client-current.pem' $kubeconfig || [ $kubeconfig -nt $flags ]; then
                 date -r $kubeconfig '+kubeadm-set-up|%s'
             fi

@@ -76,7 +76,7 @@ public sealed class CauseTests(OwnClusters clusters)
         Row("listen-address", OneStacked, [0], ManifestInvalid, new("sed -i '/listen-peer/s/10.0.0./&20/' /var/tmp/etcd.yaml")
         {
             StopsEtcd = true,
-            ByHand = ("Give the host that address", $"sed -i s/10.0.0.20/10.0.0./ {MemberData.Manifest}"),
+            ByHand = ("replace 10.0.0.206 with 10.0.0.6", $"sed -i s/10.0.0.20/10.0.0./ {MemberData.Manifest}"),
         }),
         Row("second-manifest", OneStacked, [0], DuplicateManifest, new(
             $"sed 's/--data-dir=/--removed-flag=/' {MemberData.Manifest} > {MemberData.Manifest}.bak")),
