@@ -150,7 +150,6 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
     public async Task<Stream> OpenHttpAsync(EtcdTopology topology, EtcdEndpoint endpoint, CancellationToken cancellationToken)
         => await EtcdConnection.OpenHttpAsync(endpoint, (await AccessAsync(topology, cancellationToken)).Credentials, cancellationToken);
 
-    /// <summary>Checks the etcd at any URL, through a tunnel from another host.</summary>
     public async Task<EtcdEndpointHealth> CheckFromAsync(
         EtcdTopology topology, EtcdSshTarget from, MemberUrl url, CancellationToken cancellationToken)
     {

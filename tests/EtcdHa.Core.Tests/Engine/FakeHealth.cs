@@ -134,6 +134,9 @@ internal sealed record FakeHealth : IEtcdClusterClient
         Error = isHealthy ? "" : "down",
     };
 
+    public Task<EtcdEndpointHealth> CheckFromAsync(
+        EtcdTopology topology, EtcdSshTarget from, MemberUrl url, CancellationToken cancellationToken) => throw new NotSupportedException();
+
     public void ReloadCredentials()
     {
     }

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Topology;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
@@ -16,6 +17,9 @@ internal interface IEtcdClusterClient
 
     /// <summary>Checks a member that is not in the topology. It is unhealthy if a different member responds at its URL.</summary>
     Task<EtcdEndpointHealth> CheckAsync(EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken);
+
+    /// <summary>Checks the etcd at any URL, through a tunnel from another host.</summary>
+    Task<EtcdEndpointHealth> CheckFromAsync(EtcdTopology topology, EtcdSshTarget from, MemberUrl url, CancellationToken cancellationToken);
 
     /// <param name="member">The member to query, which has just responded to a health check.</param>
     /// <returns>The member list; null if the member does not return it.</returns>

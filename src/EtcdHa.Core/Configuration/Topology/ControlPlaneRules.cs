@@ -39,6 +39,10 @@ internal static class ControlPlaneRules
         return topology with { ControlPlane = [.. topology.ControlPlaneHosts().Where(host => host != node)] };
     }
 
+    /// <summary>Returns the control plane hosts that are not the nodes of stacked members.</summary>
+    public static IReadOnlyList<EtcdSshTarget> WithoutStackedNodes(this EtcdTopology topology)
+        => topology.Members.Aggregate(topology, WithoutStackedNode).ControlPlaneHosts();
+
     public static EtcdSshTarget? FindControlPlaneHost(this EtcdTopology topology, EtcdSshTarget target)
         => topology.ControlPlaneHosts().FirstOrDefault(listed => Endpoint(listed, topology) == Endpoint(target, topology));
 

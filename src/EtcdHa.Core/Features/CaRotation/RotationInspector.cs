@@ -58,12 +58,10 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
 
     private async Task<IReadOnlyList<ControlPlaneHost>> InspectControlPlaneAsync(CancellationToken cancellationToken)
     {
-        List<ControlPlaneHost> hosts = [];
-        foreach (EtcdSshTarget target in context.Topology.ControlPlaneHosts())
+        IReadOnlyList<ControlPlaneHost> hosts = (await _controlPlane.InspectAsync(cancellationToken)).RequireAll();
+        foreach (ControlPlaneHost host in hosts)
         {
-            hosts.Add(await _controlPlane.OpenAsync(target, cancellationToken));
-            await hosts[^1].Client.ObserveAsync(cancellationToken, mustBeOurs: true);
-            await hosts[^1].ApiServer.InspectAsync(cancellationToken);
+            await host.Client.ObserveAsync(cancellationToken, mustBeOurs: true);
         }
 
         if (hosts.Count == 0)

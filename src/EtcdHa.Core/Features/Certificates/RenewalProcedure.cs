@@ -141,11 +141,12 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             Context.Events.Warning(ControlPlaneRules.NotListed);
         }
 
-        foreach (EtcdSshTarget target in withClients ? _desired.ControlPlaneHosts() : [])
+        InspectedHosts listed = await _controlPlane.InspectAsync(withClients ? _desired.ControlPlaneHosts() : [], [], cancellationToken);
+        leftOut.AddRange(listed.Failures.Select(failure => new Failure(failure.Error)));
+        foreach (ControlPlaneHost host in listed.Hosts)
         {
             try
             {
-                ControlPlaneHost host = await _controlPlane.OpenAsync(target, cancellationToken);
                 await host.Client.ObserveAsync(cancellationToken);
                 if (_request.Within is not { } within || host.Client.IsDue(within))
                 {

@@ -40,6 +40,11 @@ internal sealed class ApiServerHost(
 
     public bool Exists => Found.Exists;
 
+    /// <summary>Opens another connection to the host, for a tunnel.</summary>
+    public Func<CancellationToken, Task<ISshTransport>> Connect => connect;
+
+    public Kubectl Kubectl => new(session, Found.Manifest);
+
     /// <summary>
     /// Whether the running API server serves data from before a restore. A new manifest then ends it at once. The kubelet would give it 30
     /// seconds, and would start the new pod only 10 to 15 seconds later (kubelet: allowPodStart).

@@ -11,14 +11,15 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// Points one API server at the topology's members. The manifest is replaced only if all members accept the API server's client certificate
 /// from that host. If the API server does not become ready again, its old manifest is restored.
 /// </summary>
-internal sealed class ApiServerUpdate(
-    EtcdTopology topology, string stagingPath, ClientRenewal client, ApiServerHost server, OperationLog log) : IApiServer
+internal sealed class ApiServerUpdate(EtcdTopology topology, string stagingPath, ControlPlaneHost host, OperationLog log) : IApiServer
 {
     private string _desired = "";
 
-    public HostSession Session => client.Session;
+    public ControlPlaneHost Host => host;
 
-    public string HostName => server.HostName;
+    public HostSession Session => host.Session;
+
+    public string HostName => host.ApiServer.HostName;
 
     /// <summary>Whether to restart the API server even if the etcd endpoints in its manifest are already correct.</summary>
     public bool AlwaysRestarts { get; init; }
@@ -33,7 +34,7 @@ internal sealed class ApiServerUpdate(
 
     private bool IsPlainRestart => Restarts && !IsDue;
 
-    private ApiServerFacts Found => server.Found;
+    private ApiServerFacts Found => host.ApiServer.Found;
 
     /// <summary>Whether the etcd endpoints in the API server's manifest differ from the members' client URLs.</summary>
     public bool IsDue => _desired != Found.Text;
@@ -43,9 +44,9 @@ internal sealed class ApiServerUpdate(
     /// <c>ApiServerUsesOtherEtcd</c>, <c>ApiServerManifestUnsupported</c>, <c>ApiServerKubeletStopped</c>.</exception>
     public async Task ObserveAsync(bool mayBeOthers, CancellationToken cancellationToken)
     {
-        (server.Found, IReadOnlyList<EtcdExternalEndpoint> rows) =
+        (host.ApiServer.Found, IReadOnlyList<EtcdExternalEndpoint> rows) =
             await ControlPlaneInspector.InspectApiServerAsync(Session, topology, cancellationToken);
-        await client.ObserveAsync(cancellationToken, mustBeOurs: Endpoints is null);
+        await host.Client.ObserveAsync(cancellationToken, mustBeOurs: Endpoints is null);
         if (!mayBeOthers && !ControlPlaneInspector.UsesMembers(rows))
         {
             throw Refused(EtcdError.ApiServerUsesOtherEtcd, string.Join(", ", Found.Manifest!.Servers), topology);
@@ -71,18 +72,18 @@ internal sealed class ApiServerUpdate(
 
         if (IsPlainRestart)
         {
-            server.RequireRestartable();
+            host.ApiServer.RequireRestartable();
         }
     }
 
-    public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => server.IsReadyAsync(cancellationToken);
+    public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => host.ApiServer.IsReadyAsync(cancellationToken);
 
     /// <summary>Queries each member from the control plane host with the API server's client certificate. Changes nothing.</summary>
     /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>.</exception>
     public async Task<StagedClient> RequireServedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        StagedClient staged = await client.ForUpdateAsync(member, cancellationToken);
-        IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
+        StagedClient staged = await host.Client.ForUpdateAsync(member, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> answers = await host.Client.QueryAsync(staged, cancellationToken);
 
         // A plain restart needs only one healthy member, because it follows a restore, when a failed member may still be down.
         bool isOneEnough = IsPlainRestart && answers.Any(a => a.Healthy);
@@ -103,15 +104,15 @@ internal sealed class ApiServerUpdate(
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = await RequireServedAsync(member, cancellationToken);
-        IReadOnlyList<EtcdStepResult> files = Endpoints is null ? await client.PlaceAsync(staged, cancellationToken) : [];
+        IReadOnlyList<EtcdStepResult> files = Endpoints is null ? await host.Client.PlaceAsync(staged, cancellationToken) : [];
         EtcdStepResult[] manifest = [];
         if (IsDue)
         {
-            manifest = await server.ReplaceManifestAsync(Found.Text, _desired, keepsCopy: true, cancellationToken);
+            manifest = await host.ApiServer.ReplaceManifestAsync(Found.Text, _desired, keepsCopy: true, cancellationToken);
         }
         else if (IsPlainRestart)
         {
-            manifest = await server.RestartAsync(cancellationToken);
+            manifest = await host.ApiServer.RestartAsync(cancellationToken);
         }
 
         if (Found.Manifest!["etcd-servers-overrides"] is { } others)
@@ -121,7 +122,7 @@ internal sealed class ApiServerUpdate(
         }
 
         IReadOnlyList<string> endpoints = ApiServerManifest.Read(_desired)!.Servers;
-        if (!IsPlainRestart && await server.WaitAsync(endpoints, IsDue ? Found.Processes : [], cancellationToken) is { } why)
+        if (!IsPlainRestart && await host.ApiServer.WaitAsync(endpoints, IsDue ? Found.Processes : [], cancellationToken) is { } why)
         {
             await RollBackAsync(why, cancellationToken);
         }
@@ -167,8 +168,8 @@ internal sealed class ApiServerUpdate(
             try
             {
                 IReadOnlyList<ApiServerProcess> failed = (await Session.QueryAsync(ApiServerFacts.Query, cancellationToken)).Processes;
-                await server.ReplaceManifestAsync(_desired, Found.Text, keepsCopy: true, cancellationToken);
-                string? still = await server.WaitAsync(Found.Manifest!.Servers, failed, cancellationToken);
+                await host.ApiServer.ReplaceManifestAsync(_desired, Found.Text, keepsCopy: true, cancellationToken);
+                string? still = await host.ApiServer.WaitAsync(Found.Manifest!.Servers, failed, cancellationToken);
                 why += ". The old manifest was restored, and the API server "
                     + (still is null ? "is ready again" : $"is not ready yet: {still}");
             }
@@ -178,7 +179,7 @@ internal sealed class ApiServerUpdate(
             }
         }
 
-        throw server.RestartTimeout(why);
+        throw host.ApiServer.RestartTimeout(why);
     }
 
     private EtcdHostException Refused(EtcdError errorId, params object[] arguments)

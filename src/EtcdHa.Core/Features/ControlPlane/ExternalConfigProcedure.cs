@@ -5,9 +5,8 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>The API servers and kubeadm's configuration before their etcd endpoints are updated.</summary>
-/// <param name="Servers">For each API server, the member whose apiserver-etcd-client certificate it gets.</param>
 /// <param name="Kubeadm">The ClusterConfiguration in the kubeadm-config ConfigMap; null if no control plane host can read it.</param>
-internal sealed record ExternalConfigState(IReadOnlyDictionary<ApiServerUpdate, EtcdMember> Servers, KubeadmConfigUpdate? Kubeadm);
+internal sealed record ExternalConfigState(IReadOnlyList<ApiServerUpdate> Servers, KubeadmConfigUpdate? Kubeadm);
 
 /// <summary>Sets the etcd endpoints of the API servers and of kubeadm's ClusterConfiguration to the members of the topology.</summary>
 internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember clientMember) : Procedure<ExternalConfigState>(context)
@@ -26,7 +25,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
 
     protected override ProcedurePlan Plan(ExternalConfigState state)
     {
-        ApiServerUpdate[] servers = [.. state.Servers.Keys];
+        IReadOnlyList<ApiServerUpdate> servers = state.Servers;
 
         // An API server that is down can return the ConfigMap only after its update.
         bool setsKubeadm = state.Kubeadm?.IsDue ?? servers.Any(server => server.IsDue);
@@ -36,7 +35,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
             new("update-api-servers", "Update the API servers one at a time, and wait until each is ready")
             {
                 Preconditions =
-                    [.. servers.Select(server => (PhaseAction)(token => server.RequireServedAsync(state.Servers[server], token)))],
+                    [.. servers.Select(server => (PhaseAction)(token => server.RequireServedAsync(server.Host.Member, token)))],
                 Pending =
                 [
                     .. On(
@@ -45,7 +44,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
                     .. On(server => server.IsDue, $"set --etcd-servers in {ApiServerFacts.Path}"),
                     .. On(server => server.Restarts, "restart the API server"),
                 ],
-                Apply = token => rollout.RunAsync(servers, s => s.Restarts, s => UpdateAsync(s, state.Servers[s], token), token),
+                Apply = token => rollout.RunAsync(servers, s => s.Restarts, s => UpdateAsync(s, token), token),
             },
             new("update-kubeadm-config", "Check the endpoints in kubeadm's ClusterConfiguration")
             {
@@ -55,7 +54,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
             },
         ])
         {
-            Lock = token => LockAsync(servers, token),
+            Lock = token => ControlPlaneHosts.LockAsync(servers.Select(server => server.Host), token),
         };
 
         EtcdPhaseChange[] On(Func<ApiServerUpdate, bool> isAffected, string action)
@@ -64,54 +63,37 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
 
     protected override async Task<ExternalConfigState> ObserveAsync(CancellationToken cancellationToken)
     {
-        Dictionary<ApiServerUpdate, EtcdMember> servers = [];
-        foreach (EtcdSshTarget target in Topology.ControlPlaneHosts())
+        List<ApiServerUpdate> servers = [];
+        foreach (ControlPlaneHost host in (await _hosts.InspectAsync(cancellationToken)).RequireAll())
         {
-            ControlPlaneHost host = await _hosts.OpenAsync(target, cancellationToken);
-            var server = new ApiServerUpdate(Topology, Context.StagingPath, host.Client, host.ApiServer, Context.Log)
-            {
-                AlwaysRestarts = AlwaysRestarts,
-            };
+            var server = new ApiServerUpdate(Topology, Context.StagingPath, host, Context.Log) { AlwaysRestarts = AlwaysRestarts };
             await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
-            servers[server] = host.Member;
+            servers.Add(server);
         }
 
-        return new(servers, await ReadKubeadmConfigAsync(servers.Keys, cancellationToken));
+        return new(servers, await ReadKubeadmConfigAsync(servers, cancellationToken));
     }
 
-    // All control plane hosts share the kubeadm-config ConfigMap, so read it only from the first host that has access to it.
     private async Task<KubeadmConfigUpdate?> ReadKubeadmConfigAsync(
         IEnumerable<ApiServerUpdate> servers, CancellationToken cancellationToken)
     {
-        foreach (HostSession session in servers.Select(server => server.Session))
+        if (await KubeadmConfigMap.ReadAsync(servers.Select(server => server.Host), cancellationToken) is not (var host, var config))
         {
-            if (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } found)
-            {
-                var kubeadm = new KubeadmConfigUpdate(Topology, Context.StagingPath, session, found);
-                await kubeadm.ObserveAsync(cancellationToken);
-                return kubeadm;
-            }
+            return null;
         }
 
-        return null;
+        var kubeadm = new KubeadmConfigUpdate(Topology, Context.StagingPath, host.Session, config);
+        await kubeadm.ObserveAsync(cancellationToken);
+        return kubeadm;
     }
 
-    // Without a fixed order, two concurrent commands could each lock some of the hosts and block each other.
-    private static async Task LockAsync(IEnumerable<ApiServerUpdate> servers, CancellationToken cancellationToken)
-    {
-        foreach (ApiServerUpdate server in servers.OrderBy(s => s.HostName, StringComparer.Ordinal))
-        {
-            await server.Session.AcquireLockAsync(cancellationToken);
-        }
-    }
-
-    private async Task UpdateAsync(ApiServerUpdate server, EtcdMember member, CancellationToken cancellationToken)
+    private async Task UpdateAsync(ApiServerUpdate server, CancellationToken cancellationToken)
     {
         Context.Events.Progress(null, $"Updating the API server on {server.HostName}");
 
         // The API servers are updated one at a time, so minutes may have passed since the plan was made.
         await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
-        Context.Events.Detail(await server.RunAsync(member, cancellationToken));
+        Context.Events.Detail(await server.RunAsync(server.Host.Member, cancellationToken));
     }
 
     private async Task UpdateAsync(KubeadmConfigUpdate? kubeadm, CancellationToken cancellationToken)

@@ -15,7 +15,6 @@ internal sealed class KubeadmConfigMap
     public const string Name = "configmap kubeadm-config -n kube-system";
 
     public static readonly CommandLine EditCommand = new($"kubectl edit {Name}", Effect.ChangesObjects);
-    public const string Kubectl = "timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s";
 
     private const string Field = "ClusterConfiguration";
     private const string PreviousAnnotation = "etcdha/configuration-before-migration";
@@ -28,12 +27,8 @@ internal sealed class KubeadmConfigMap
 
     /// <summary>The result is null if the ConfigMap cannot be read.</summary>
     public static HostQuery<KubeadmConfigMap?> Query { get; } = new(
-        $"printf 'configmap|%s\\n' \"$({Kubectl} get {Name} -o json 2>/dev/null | base64 -w0)\"",
+        $"printf 'configmap|%s\\n' \"$({Kubectl.Command()} get {Name} -o json 2>/dev/null | base64 -w0)\"",
         answer => JsonOf(answer) is { } found && found["data"]?[Field] is not null ? new(found) : null);
-
-    /// <summary>The query for whether kubeadm has set up the host as a control plane node.</summary>
-    public static HostQuery<bool> HasAdminConfig { get; } =
-        new("[ ! -e /etc/kubernetes/admin.conf ] || echo 'admin|yes'", answer => answer.Value("admin") is not null);
 
     public string Text => (string)_object["data"]![Field]!;
 
@@ -42,6 +37,21 @@ internal sealed class KubeadmConfigMap
 
     /// <summary>The external etcd endpoints; empty if the configuration has stacked etcd.</summary>
     public IReadOnlyList<string> Endpoints => ObservedExternalEtcd.Read(Text, Name).Endpoints;
+
+    /// <summary>Returns the ConfigMap from the first host that can read it, because all hosts share it; null if none can.</summary>
+    public static async Task<(ControlPlaneHost Host, KubeadmConfigMap Config)?> ReadAsync(
+        IEnumerable<ControlPlaneHost> hosts, CancellationToken cancellationToken)
+    {
+        foreach (ControlPlaneHost host in hosts)
+        {
+            if (await host.Session.QueryAsync(Query, cancellationToken) is { } config)
+            {
+                return (host, config);
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the ClusterConfiguration with the given external endpoints; null if it cannot be edited.</summary>
     /// <param name="manifest">Supplies the certificate files, if the configuration still has stacked etcd.</param>
@@ -78,7 +88,8 @@ internal sealed class KubeadmConfigMap
         changed["data"]![Field] = text;
         string json = Convert.ToBase64String(Encoding.UTF8.GetBytes(changed.ToJsonString()));
         RemoteOutput output = await session.ChangeAsync(
-            "write kubeadm's configuration", $"printf %s {json} | base64 -d | {Kubectl} replace -f -\n", WriteTimeout, cancellationToken);
+            "write kubeadm's configuration", $"printf %s {json} | base64 -d | {Kubectl.Command()} replace -f -\n", WriteTimeout,
+            cancellationToken);
         return output.ExitCode == 0;
     }
 

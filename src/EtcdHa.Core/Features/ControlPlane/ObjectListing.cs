@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// the error rarely names it. Neither a value nor an error, which can quote one, leaves the host.
 /// </summary>
 /// <param name="keys">The keys that etcd has.</param>
-internal sealed class ObjectListing(HostSession session, ApiServerManifest? manifest, KeyReader keys)
+internal sealed class ObjectListing(Kubectl kubectl, KeyReader keys)
 {
     private const int MaxNames = 200;
     private const string RequestTimeout = "--request-timeout=10s";
@@ -185,10 +185,7 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
     // An error quotes the object's name, which can have a word such as "json".
     private async Task<(Outcome Outcome, string[] Lines)> RunAsync(string[] arguments, CancellationToken cancellationToken)
     {
-        string[] own = ShellSteps.KubectlServer(manifest is null ? null : ApiServerHost.UrlOf(manifest));
-        string script = $$"""
-            set -- {{PosixShell.Join([.. own, .. arguments])}}
-            { error=$(timeout 100 {{ShellSteps.Kubectl}} --cache-dir=/dev/null "$@" 2>&1 >&4); } 4>&1 && exit
+        string onError = $$"""
             without_names() { sed 's/(get [^)]*)//g; s/ "[^" ]*"//g; s,/registry/[^ ]*,,g'; }
             case $error in
                 *'no matching prefix'* | *'no matching key'*) exit {{(int)Outcome.KeyMissing}} ;;
@@ -197,10 +194,8 @@ internal sealed class ObjectListing(HostSession session, ApiServerManifest? mani
                     printf %s "$error" | without_names | grep -qiE '{{DecodingErrors}}' && exit {{(int)Outcome.Unreadable}} ;;
             esac
             exit {{(int)Outcome.Failure}}
-
             """;
-        RemoteOutput output = await session.RunAsync(
-            "run kubectl", script.ReplaceLineEndings("\n"), TimeSpan.FromMinutes(2), cancellationToken, repeatable: true);
+        RemoteOutput output = await kubectl.RunWithoutErrorTextAsync(arguments, onError, cancellationToken);
         return ((Outcome)output.ExitCode, output.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 

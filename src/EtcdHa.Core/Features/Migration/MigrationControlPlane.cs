@@ -15,10 +15,6 @@ namespace EtcdHa.Core.Features.Migration;
 /// <summary>Points the API servers and kubeadm's configuration at the new members of a migration, or back at the old members.</summary>
 internal sealed class MigrationControlPlane : IAsyncDisposable
 {
-    // Identifies a running host. Containers share the kernel's boot ID, so the network namespace is part of the identity.
-    private static readonly HostQuery<string?> HostId = new(
-        """printf 'host|%s %s\n' "$(cat /proc/sys/kernel/random/boot_id)" "$(readlink /proc/self/ns/net)" """, a => a.Value("host"));
-
     private readonly ClusterContext _context;
     private readonly MigrationTopologies _topologies;
     private readonly bool _isUndo;
@@ -68,6 +64,8 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
 
     private ApiServerRollout Rollout => new([.. _servers.Select(s => s.Update)], _context.Settings.HealthTimeout, _context.Clock);
 
+    private IEnumerable<ControlPlaneHost> Hosts => _servers.Select(server => server.Host);
+
     private EtcdTopology Combined => _topologies.Combined;
 
     private IReadOnlyList<string> NewEndpoints => _topologies.Destination.ClientUrls();
@@ -78,18 +76,19 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
     public async Task ObserveAsync(IEnumerable<EtcdSshTarget> targets, CancellationToken cancellationToken)
     {
         _servers = [];
-        foreach (EtcdSshTarget target in targets)
-        {
-            _servers.Add(await ObserveAsync(await _hosts.OpenAsync(target, cancellationToken), cancellationToken));
-        }
+        InspectedHosts found = await _hosts.InspectAsync(targets, [], cancellationToken);
 
         // The same host can be listed under a name and under an address.
-        _servers = [.. _servers.DistinctBy(s => s.HostId)];
-        if (await ReadConfigAsync(cancellationToken) is (_, var config))
+        foreach (ControlPlaneHost host in found.RequireAll().DistinctBy(host => host.Id))
+        {
+            _servers.Add(await ObserveAsync(host, cancellationToken));
+        }
+
+        if (await KubeadmConfigMap.ReadAsync(Hosts, cancellationToken) is (_, var config))
         {
             _isConfigDue = Edit(config) != config.Text;
         }
-        else if (_servers.Any(s => s.HasAdminConfig) || (Combined.ManagedBy == EtcdManager.Kubeadm && _servers.Count > 0))
+        else if (Hosts.Any(host => host.HasAdminConfig) || (Combined.ManagedBy == EtcdManager.Kubeadm && _servers.Count > 0))
         {
             // The configuration must be updated, or the next 'kubeadm upgrade' would point the API server at an old member. If an
             // interrupted run has left no API server ready, the configuration can be read only after the API servers are updated.
@@ -108,13 +107,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
         }
     }
 
-    public async Task LockAsync(CancellationToken cancellationToken)
-    {
-        foreach (ApiServerUpdate server in _servers.Select(s => s.Update).OrderBy(s => s.HostName, StringComparer.Ordinal))
-        {
-            await server.Session.AcquireLockAsync(cancellationToken);
-        }
-    }
+    public Task LockAsync(CancellationToken cancellationToken) => ControlPlaneHosts.LockAsync(Hosts, cancellationToken);
 
     /// <summary>Returns the addresses from which the control plane hosts are connected to etcd.</summary>
     public async Task<IEnumerable<IPAddress>> AddressesAsync(CancellationToken cancellationToken) => (await Task.WhenAll(_servers.Select(
@@ -161,16 +154,12 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
             endpoints = current;
         }
 
-        var update = new ApiServerUpdate(_context.Topology, _context.StagingPath, host.Client, host.ApiServer, _context.Log)
+        var update = new ApiServerUpdate(_context.Topology, _context.StagingPath, host, _context.Log)
         {
             Endpoints = endpoints,
         };
         await update.ObserveAsync(mayBeOthers: true, cancellationToken);
-        string id = await host.Session.QueryAsync(HostId, cancellationToken) ?? host.Name;
-        return new(update, host.ApiServer, found.Manifest, isSwitched, id)
-        {
-            HasAdminConfig = await host.Session.QueryAsync(KubeadmConfigMap.HasAdminConfig, cancellationToken),
-        };
+        return new(update, host, found.Manifest, isSwitched);
     }
 
     private Task RequireClientPortsAsync(CancellationToken cancellationToken) => Task.WhenAll(_servers.Select(
@@ -182,7 +171,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
     {
         foreach (Server server in _servers)
         {
-            await server.Host.RequireReadyAsync([], cancellationToken);
+            await server.Host.ApiServer.RequireReadyAsync([], cancellationToken);
         }
     }
 
@@ -208,7 +197,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
         Poll poll = _context.StartPoll(_context.Settings.HealthTimeout);
         do
         {
-            if (await ReadConfigAsync(cancellationToken) is (var session, var config))
+            if (await KubeadmConfigMap.ReadAsync(Hosts, cancellationToken) is (var host, var config))
             {
                 string desired = Edit(config);
                 if (desired == config.Text)
@@ -222,24 +211,11 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
                     previous = IsSwitched(config) ? config.PreviousText : config.Text;
                 }
 
-                await config.WithPreviousText(previous).WriteAsync(session, desired, cancellationToken);
+                await config.WithPreviousText(previous).WriteAsync(host.Session, desired, cancellationToken);
             }
         }
         while (await poll.NextAsync(cancellationToken));
         throw ConfigRefused("written");
-    }
-
-    private async Task<(HostSession Session, KubeadmConfigMap Config)?> ReadConfigAsync(CancellationToken cancellationToken)
-    {
-        foreach (HostSession session in _servers.Select(s => s.Update.Session))
-        {
-            if (await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } config)
-            {
-                return (session, config);
-            }
-        }
-
-        return null;
     }
 
     private bool IsSwitched(KubeadmConfigMap config) => config.Endpoints.Intersect(NewEndpoints).Any();
@@ -279,8 +255,5 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
 
     /// <param name="Manifest">The manifest when the plan was made.</param>
     /// <param name="IsSwitched">Whether that manifest lists a new member.</param>
-    private sealed record Server(ApiServerUpdate Update, ApiServerHost Host, ApiServerManifest Manifest, bool IsSwitched, string HostId)
-    {
-        public required bool HasAdminConfig { get; init; }
-    }
+    private sealed record Server(ApiServerUpdate Update, ControlPlaneHost Host, ApiServerManifest Manifest, bool IsSwitched);
 }

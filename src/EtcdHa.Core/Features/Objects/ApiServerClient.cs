@@ -8,17 +8,12 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Objects;
 
-/// <param name="Problem">Why kubectl has failed, as a sentence that starts with the host; null if it has succeeded.</param>
-internal sealed record KubectlResult(string Output, string? Problem);
-
 /// <summary>
 /// Runs kubectl on the control plane hosts. Each host queries its own API server, because their encryption keys may differ. Of a restored
 /// object, only the resource version leaves the host.
 /// </summary>
-internal sealed partial class ApiServerClient(ClusterContext context)
+internal sealed class ApiServerClient(ClusterContext context)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-
     private ApiServerHost[] _servers = [];
 
     /// <summary>Finds the API servers that answer, and warns about the others.</summary>
@@ -27,7 +22,7 @@ internal sealed partial class ApiServerClient(ClusterContext context)
     {
         ApiServerHost[] all = [.. hosts.Usable.Select(host => host.ApiServer)];
         KubectlResult[] results =
-            await Task.WhenAll(all.Select(server => RunAsync(server, ["get", "namespace", "kube-system"], "", cancellationToken)));
+            await Task.WhenAll(all.Select(server => server.Kubectl.RunAsync(["get", "namespace", "kube-system"], cancellationToken)));
         string[] problems = [.. results.Select(result => result.Problem).OfType<string>(), .. hosts.Unusable.Select(host => host.Reason)];
         _servers = [.. all.Where((_, i) => results[i].Problem is null)];
         if (_servers.Length == 0)
@@ -75,7 +70,7 @@ internal sealed partial class ApiServerClient(ClusterContext context)
 
         async Task<string?> ReadAsync(ApiServerHost server)
         {
-            KubectlResult result = await RunAsync(server, arguments, "", cancellationToken);
+            KubectlResult result = await server.Kubectl.RunAsync(arguments, cancellationToken);
             return long.TryParse(result.Output, CultureInfo.InvariantCulture, out long found) && found >= revision ? null
                 : result.Problem ?? $"{server.HostName}: the API server returned an older object, so it may use another etcd cluster.";
         }
@@ -83,26 +78,5 @@ internal sealed partial class ApiServerClient(ClusterContext context)
 
     /// <summary>Runs kubectl with one API server. The command must be safe to repeat.</summary>
     public Task<KubectlResult> RunAsync(IEnumerable<string> arguments, CancellationToken cancellationToken, string input = "")
-        => RunAsync(_servers[0], arguments, input, cancellationToken);
-
-    private static async Task<KubectlResult> RunAsync(
-        ApiServerHost server, IEnumerable<string> arguments, string input, CancellationToken cancellationToken)
-    {
-        string[] options = ShellSteps.KubectlServer(server.Found.Manifest is { } manifest ? ApiServerHost.UrlOf(manifest) : null);
-        string words = string.Join(' ', options.Concat(arguments).Select(PosixShell.Quote));
-        RemoteOutput output = await server.Session.RunAsync(
-            "run kubectl", $"printf %s {PosixShell.Quote(input)} | {KubeadmConfigMap.Kubectl} {words}\n", Timeout, cancellationToken,
-            repeatable: true);
-        if (output.ExitCode == 0)
-        {
-            return new(output.Text, null);
-        }
-
-        string error = TerminalText.Line(QuotedContent().Replace(output.ErrorText, "").TrimEnd().Split('\n')[^1]).TrimEnd('.');
-        return new("", $"{server.HostName}: {(error.Length > 0 ? error : "kubectl got no answer in time")}.");
-    }
-
-    // The reason of a validation or an admission check can quote the object, which may be a Secret.
-    [GeneratedRegex("(?<=denied (the )?request|is invalid):.*", RegexOptions.Singleline)]
-    private static partial Regex QuotedContent();
+        => _servers[0].Kubectl.RunAsync(arguments, cancellationToken, input);
 }

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Objects;
@@ -11,24 +12,19 @@ namespace EtcdHa.Core.Features.Objects;
 /// <remarks>Ctrl+C cancels no script of this class. That would release the host's lock, which the start still needs.</remarks>
 internal sealed class ControllerManagers(ClusterContext context, ClusterObjects cluster, ApiServerClient apiServers, ControllerHosts hosts)
 {
-    private static readonly StoppedControlPlane Pods = StoppedControlPlane.ForObjectRestore;
     private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>The hosts whose controller manager the restore stops and starts. One that somebody else has stopped stays so.</summary>
-    public IReadOnlyList<HostSession> Sessions { get; } =
-        [.. hosts.Usable.Where(host => host.Pods.Installed.Count > 0).Select(host => host.Session)];
-
-    /// <summary>Whether a controller manager may be stopped because of this restore, or because of an interrupted one.</summary>
-    public bool MayBeStopped { get; private set; } = hosts.IsAnyStopped;
-
-    public Task LockAsync(CancellationToken cancellationToken)
-        => Task.WhenAll(hosts.Usable.Select(host => host.Session.AcquireLockAsync(cancellationToken)));
+    /// <summary>The controller managers that the restore stops and starts. One that somebody else has stopped stays so.</summary>
+    public StoppedPods Pods { get; } = new(context, StoppedControlPlane.ForObjectRestore)
+    {
+        Hosts = [.. hosts.Usable.Where(host => ControllerHosts.PodsOf(host).Installed.Count > 0).Select(host => host.Session)],
+        MayBeStopped = hosts.IsAnyStopped,
+    };
 
     public async Task StopAsync(ObjectRestoreRecord record)
     {
         await RecordAsync("record the start of the operation", record.BeginScript());
-        MayBeStopped = Sessions.Count > 0;
-        await Task.WhenAll(Sessions.Select(session => Pods.StopAsync(session, CancellationToken.None)));
+        await Pods.StopAsync(CancellationToken.None);
     }
 
     /// <summary>
@@ -49,20 +45,6 @@ internal sealed class ControllerManagers(ClusterContext context, ClusterObjects 
         await ControllerSearch.AwaitReactionAsync(context, cancellationToken);
         return keys.ToDictionary(key => key, key => found.GetValueOrDefault(key)?.Entry.ModRevision ?? 0);
     }
-
-    /// <summary>Moves the manifests back, and does not wait.</summary>
-    public async Task StartAsync()
-    {
-        if (MayBeStopped)
-        {
-            await Task.WhenAll(Sessions.Select(session => Pods.StartAsync(session, CancellationToken.None)));
-            MayBeStopped = false;
-        }
-    }
-
-    /// <exception cref="EtcdHostException"><c>ControlPlaneStartTimeout</c>.</exception>
-    public Task RequireRunningAsync(CancellationToken cancellationToken) => Task.WhenAll(
-        Sessions.Select(host => Pods.RequireRunningAsync(host, context.StartPoll(context.Settings.HealthTimeout), cancellationToken)));
 
     /// <summary>Waits until the new leader's garbage collector has examined the restored objects.</summary>
     /// <exception cref="EtcdClusterException"><c>GarbageCollectorUnverified</c>.</exception>

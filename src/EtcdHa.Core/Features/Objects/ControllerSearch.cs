@@ -1,5 +1,6 @@
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Objects;
@@ -70,7 +71,10 @@ internal sealed class ControllerSearch(ClusterContext context, ClusterObjects cl
 
         string[] obstacles =
         [
-            .. hosts.Usable.Where(host => host.Pods.Obstacle is not null).Select(host => $"{host.Session.HostName}: {host.Pods.Obstacle}."),
+            .. from host in hosts.Usable
+               let obstacle = ControllerHosts.PodsOf(host).Obstacle
+               where obstacle is not null
+               select $"{host}: {obstacle}.",
             .. Obstacles(suspects, usable, lost),
         ];
         if (obstacles.Length > 0)

@@ -58,13 +58,13 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         }
 
         _awaitsVerification = true;
-        await Controllers.StartAsync();
-        await ContinueAfterErrorAsync(Controllers.RequireRunningAsync(cancellationToken));
+        await Controllers.Pods.StartAsync(CancellationToken.None);
+        await ContinueAfterErrorAsync(Controllers.Pods.RequireRunningAsync(cancellationToken));
     }
 
     public async Task VerifyAsync(CancellationToken cancellationToken)
     {
-        if (Controllers.Sessions.Count > 0)
+        if (Controllers.Pods.Hosts.Count > 0)
         {
             await ContinueAfterErrorAsync(Controllers.AwaitGarbageCollectorAsync(cancellationToken));
         }
@@ -88,7 +88,7 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
         {
             if (state.Finishes && Writer.MissingDependents().Count == 0)
             {
-                await Controllers.StartAsync();
+                await Controllers.Pods.StartAsync(CancellationToken.None);
                 await EndAsync(isUnfinished: _awaitsVerification || state.Hosts.Record is not null);
             }
         }
@@ -131,7 +131,7 @@ internal sealed class ObjectRestore(ClusterContext context, ClusterObjects clust
     {
         string missing = ObjectText.List(Writer.MissingDependents());
         string reason = missing.Length > 0 ? $"It stays stopped until these objects are restored: {missing}." : "Its start has failed.";
-        return !Controllers.MayBeStopped ? null
+        return !Controllers.Pods.MayBeStopped ? null
             : $"kube-controller-manager is stopped, so Kubernetes creates no Pods. {reason} "
                 + "To resume or abandon the restore, run:" + CommandText.Status(context.Topology, context.StagingPath);
     }

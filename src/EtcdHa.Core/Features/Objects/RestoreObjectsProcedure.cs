@@ -32,7 +32,7 @@ internal sealed class RestoreObjectsProcedure(
     {
         var restore = new ObjectRestore(Context, Cluster, _apiServers, state);
         var search = new ControllerSearch(Context, Cluster, _apiServers);
-        string[] hosts = [.. restore.Controllers.Sessions.Select(session => session.HostName)];
+        string[] hosts = [.. restore.Controllers.Pods.Hosts.Select(session => session.HostName)];
         return new($"Restore {Plural.Of(state.Plan.Creations.Count, "object")} from {source.SnapshotPath} to {Topology}",
         [
             new Phase("stop-controllers", "Stop kube-controller-manager, and verify that none runs")
@@ -82,7 +82,7 @@ internal sealed class RestoreObjectsProcedure(
             Lock = async token =>
             {
                 await QuorumGuard.LockAsync(Topology.Members, token);
-                await restore.Controllers.LockAsync(token);
+                await ControlPlaneHosts.LockAsync(state.Hosts.Usable, token);
             },
         };
 

@@ -16,7 +16,8 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
 {
     private static readonly StoppedControlPlane Pods = StoppedControlPlane.Held;
 
-    private readonly List<(HostSession Session, bool Serves)> _hosts = [];
+    private readonly StoppedPods _held = new(context, Pods);
+    private readonly List<ControlPlaneHost> _serving = [];
     private readonly List<string> _obstacles = [];
     private readonly List<string> _lost = [];
     private readonly HashSet<string> _addresses = [];
@@ -30,7 +31,7 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
         Pending =
         [
             .. Change.On(state.IsStacked ? [] : state.Members, "record the hold"),
-            .. Change.OnHosts(_hosts.Select(host => host.Session.HostName), $"move their manifests to {Pods.Folder}"),
+            .. Change.OnHosts(_held.Hosts.Select(host => host.HostName), $"move their manifests to {Pods.Folder}"),
         ],
         Apply = StopAsync,
     }.When(Applies);
@@ -52,7 +53,7 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
         + CommandText.Status(context.Topology, context.StagingPath);
 
     /// <summary>Finds the control plane hosts. Changes nothing.</summary>
-    public async Task InspectAsync(ControlPlaneHosts connections, RestoreApiServers apiServers, CancellationToken cancellationToken)
+    public async Task InspectAsync(ControlPlaneHosts controlPlane, RestoreApiServers apiServers, CancellationToken cancellationToken)
     {
         if (objects is null)
         {
@@ -60,25 +61,23 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
         }
 
         EtcdTopology topology = context.Topology;
-        foreach (EtcdMember node in state.IsStacked ? topology.Members.Where(member => state.Hosts.ContainsKey(member.Name)) : [])
+        EtcdMember[] nodes = state.IsStacked ? [.. topology.Members.Where(member => state.Hosts.ContainsKey(member.Name))] : [];
+        foreach ((EtcdMember member, ControlPlaneHost node) in nodes.Zip(
+            await controlPlane.InspectNodesAsync(nodes, [Pods.Query], cancellationToken)))
         {
-            HostSession session = await context.Hosts.OpenAsync(node, cancellationToken);
-            await AddAsync(session, isOwn: true, state.Members.Contains(node), cancellationToken);
+            Add(node, isOwn: true, state.Members.Contains(member));
         }
 
         string[] lost = [.. request.LostMembers.Select(name => topology.Members.FirstOrDefault(m => m.Name == name)?.Address ?? name)];
-        foreach (EtcdSshTarget target in topology.Members.Aggregate(topology, ControlPlaneRules.WithoutStackedNode).ControlPlaneHosts())
+        InspectedHosts found = await controlPlane.InspectAsync(topology.WithoutStackedNodes(), [Pods.Query], cancellationToken);
+        foreach (ControlPlaneHost host in found.Hosts)
         {
-            try
-            {
-                HostSession session = (await connections.OpenAsync(target, cancellationToken)).Session;
-                bool isOwn = !apiServers.OfOtherClusters.Contains(session.HostName);
-                await AddAsync(session, isOwn, serves: true, cancellationToken);
-            }
-            catch (EtcdHaException e)
-            {
-                AddUnreached(target.HostName, e.Message);
-            }
+            Add(host, !apiServers.OfOtherClusters.Contains(host.Name), serves: true);
+        }
+
+        foreach ((EtcdSshTarget target, EtcdHaException error) in found.Failures)
+        {
+            AddUnreached(target.HostName, error.Message);
         }
 
         foreach (string address in topology.HasNoControlPlane() ? [] : objects.ControlPlane.Except(_addresses).ToArray())
@@ -105,23 +104,26 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
         }
     }
 
-    private async Task AddAsync(HostSession session, bool isOwn, bool serves, CancellationToken cancellationToken)
+    private void Add(ControlPlaneHost host, bool isOwn, bool serves)
     {
-        HostAnswer answer = await session.QueryAsync([Pods.Query, AddressCheck.Addresses, ApiServerFacts.Query], cancellationToken);
-        ControlPlanePods pods = answer.Of(Pods.Query);
-        _addresses.UnionWith(answer.Of(AddressCheck.Addresses).Select(address => address.ToString()));
-        _addresses.Add(answer.Of(ApiServerFacts.Query).Manifest?["advertise-address"] ?? session.HostName);
+        ControlPlanePods pods = host.Answer.Of(Pods.Query);
+        _addresses.UnionWith(host.Answer.Of(AddressCheck.Addresses).Select(address => address.ToString()));
+        _addresses.Add(host.ApiServer.Found.Manifest?["advertise-address"] ?? host.Name);
 
         // Endpoints that are not members can be a load balancer for this cluster, or another cluster that must not be changed.
         string? obstacle = isOwn || pods.Running.Count == 0 ? pods.Obstacle
             : $"its API server uses no member. If it belongs to this cluster, move the manifests of {Pods} to {Pods.Folder}";
         if (obstacle is not null)
         {
-            _obstacles.Add($"{session.HostName}: {obstacle}.");
+            _obstacles.Add($"{host}: {obstacle}.");
         }
         else if (isOwn)
         {
-            _hosts.Add((session, serves));
+            _held.Hosts.Add(host.Session);
+            if (serves)
+            {
+                _serving.Add(host);
+            }
         }
     }
 
@@ -146,16 +148,16 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
             await new OperationRecord(OperationKind.ControllerHold).BeginAsync(context.Hosts, cancellationToken);
         }
 
-        await Task.WhenAll(_hosts.Select(host => Pods.StopAsync(host.Session, cancellationToken)));
+        await _held.StopAsync(cancellationToken);
     }
 
     // A problem here must not keep the restore of etcd from finishing.
     private async Task VerifyAsync(CancellationToken cancellationToken)
     {
         ListedObjects listed = new();
-        foreach ((HostSession session, _) in _hosts.Where(host => host.Serves).TakeWhile(_ => listed.UnlistableTypes is null))
+        foreach (ControlPlaneHost host in _serving.TakeWhile(_ => listed.UnlistableTypes is null))
         {
-            listed = await FactLimits.OrAsync(ListAsync(session), _ => listed);
+            listed = await FactLimits.OrAsync(ListAsync(host.ApiServer), _ => listed);
             cancellationToken.ThrowIfCancellationRequested();
         }
 
@@ -170,10 +172,10 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
             context.Events.Warning($"The objects are not verified, because {problem}.");
         }
 
-        async Task<ListedObjects> ListAsync(HostSession session)
+        async Task<ListedObjects> ListAsync(ApiServerHost server)
         {
-            ApiServerFacts server = await session.QueryAsync(ApiServerFacts.Query, cancellationToken);
-            return await new ObjectListing(session, server.Manifest, state.Source.Keys(cancellationToken)).ReadAsync(cancellationToken);
+            await server.InspectAsync(cancellationToken);
+            return await new ObjectListing(server.Kubectl, state.Source.Keys(cancellationToken)).ReadAsync(cancellationToken);
         }
     }
 }

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Restore;
@@ -11,33 +12,25 @@ namespace EtcdHa.Core.Features.Restore;
 /// </summary>
 internal sealed class ExternalControllers(ClusterContext context)
 {
-    private static readonly StoppedControlPlane Pods = StoppedControlPlane.ForExternalRestore;
-
-    private readonly List<HostSession> _hosts = [];
     private readonly List<HostSession> _withOneComponent = [];
-    private HostSession[] _stopped = [];
     private HostSession[] _restarted = [];
-    private bool _needsStart;
+
+    public StoppedPods Pods { get; } = new(context, StoppedControlPlane.ForExternalRestore) { IsOptional = true };
 
     public Phase Stop => new("stop-controllers", "Stop the controller managers and the schedulers, to empty their caches")
     {
-        Pending = Change.OnHosts(_hosts.Select(host => host.HostName), $"move their manifests to {Pods.Folder}"),
-        Apply = async _ =>
-        {
-            // A canceled script would release the host's lock, which the start after Ctrl+C needs.
-            _needsStart = true;
-            _stopped = await OnHostsAsync(_hosts, host => Pods.StopAsync(host, CancellationToken.None));
-        },
+        Pending = Change.OnHosts(Pods.Hosts.Select(host => host.HostName), $"move their manifests to {Pods.Group.Folder}"),
+        Apply = _ => Pods.StopAsync(CancellationToken.None),
     };
 
     public Phase Start => new("start-controllers", "Start the controller managers and the schedulers")
     {
-        Pending = Change.OnHosts(_hosts.Select(host => host.HostName), "move their manifests back"),
+        Pending = Change.OnHosts(Pods.Hosts.Select(host => host.HostName), "move their manifests back"),
         Apply = async token =>
         {
-            Poll poll = context.StartPoll(context.Settings.HealthTimeout);
-            HostSession[] started = await StartAsync(token);
-            _restarted = await OnHostsAsync(started.Intersect(_stopped), host => Pods.RequireRunningAsync(host, poll, token));
+            await Pods.StartAsync(token);
+            await Pods.RequireRunningAsync(token);
+            _restarted = [.. Pods.Succeeded];
         },
     };
 
@@ -58,44 +51,23 @@ internal sealed class ExternalControllers(ClusterContext context)
     }
 
     /// <summary>Adds a host whose API server uses the restored cluster. Changes nothing.</summary>
-    public async Task InspectAsync(HostSession host, CancellationToken cancellationToken)
+    public void Add(ControlPlaneHost host)
     {
-        ControlPlanePods found = await host.QueryAsync(Pods.Query, cancellationToken);
+        ControlPlanePods found = host.Answer.Of(Pods.Group.Query);
         if (found.Obstacle is { } obstacle)
         {
-            context.Events.Warning($"The controller manager and the scheduler on {host.HostName} will not be restarted: {obstacle}.");
+            context.Events.Warning($"The controller manager and the scheduler on {host} will not be restarted: {obstacle}.");
+            return;
         }
-        else if (found.Installed.Count > 0)
+
+        if (found.Installed.Count > 0)
         {
-            _hosts.Add(host);
-            _withOneComponent.AddRange(found.Installed.Count == 1 ? [host] : []);
+            Pods.Hosts.Add(host.Session);
         }
-    }
 
-    /// <summary>Moves the manifests back if this run has moved them away. Returns the hosts on which that has succeeded.</summary>
-    public async Task<HostSession[]> StartAsync(CancellationToken cancellationToken)
-    {
-        HostSession[] started = await OnHostsAsync(_needsStart ? _hosts : [], host => Pods.StartAsync(host, cancellationToken));
-        _needsStart = false;
-        return started;
-    }
-
-    private async Task<HostSession[]> OnHostsAsync(IEnumerable<HostSession> hosts, Func<HostSession, Task> work)
-    {
-        return [.. (await Task.WhenAll(hosts.Select(TryAsync))).OfType<HostSession>()];
-
-        async Task<HostSession?> TryAsync(HostSession host)
+        if (found.Installed.Count == 1)
         {
-            try
-            {
-                await work(host);
-                return host;
-            }
-            catch (EtcdHaException e)
-            {
-                context.Events.Incomplete(e);
-                return null;
-            }
+            _withOneComponent.Add(host.Session);
         }
     }
 }

@@ -15,8 +15,7 @@ namespace EtcdHa.Core.Features.Restore;
 /// begun. Such problems are reported after the restore.
 /// </summary>
 /// <param name="context">The restored cluster.</param>
-/// <param name="open">Connects to a control plane host.</param>
-internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarget, CancellationToken, Task<ControlPlaneHost>> open)
+internal sealed class RestoreApiServers(ClusterContext context)
 {
     private static readonly TimeSpan KubectlTimeout = TimeSpan.FromSeconds(30);
 
@@ -97,6 +96,8 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
 
     private EtcdTopology Present => Topology with { Members = [.. Topology.Members.Except(Missing)] };
 
+    private IEnumerable<ControlPlaneHost> Hosts => _servers.Select(server => server.Host);
+
     private Server[] Restartable => [.. _servers.Where(server => server.Host.ApiServer.RestartObstacle is null)];
 
     /// <summary>Checks that no API server would be taken away from an etcd cluster that still works.</summary>
@@ -121,9 +122,9 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     /// <param name="mayLackKeys">Whether a missing key is only a warning.</param>
     /// <exception cref="EtcdClusterException"><c>RestoreEncryptionKeyMissing</c>.</exception>
     public async Task RequireEncryptionKeysAsync(
-        IEnumerable<ApiServerHost> stacked, RestoreSource source, bool mayLackKeys, CancellationToken cancellationToken)
+        IEnumerable<ControlPlaneHost> stacked, RestoreSource source, bool mayLackKeys, CancellationToken cancellationToken)
     {
-        foreach (ApiServerHost server in _servers.Select(s => s.Host.ApiServer).Concat(stacked))
+        foreach (ApiServerHost server in Hosts.Concat(stacked).Select(host => host.ApiServer))
         {
             if (server.Found.Manifest is not { } manifest
                 || source.EncryptionKeys(cancellationToken) is not { Count: > 0 } keys)
@@ -153,38 +154,35 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     }
 
     /// <summary>Warns about the components that an interrupted command has stopped, and that this restore has not started.</summary>
-    /// <param name="stacked">The restored members that have a control plane beside them.</param>
-    public async Task WarnAboutStoppedAsync(IEnumerable<EtcdMember> stacked, CancellationToken cancellationToken)
+    /// <param name="stacked">The nodes of the restored members, if they are stacked.</param>
+    public async Task WarnAboutStoppedAsync(
+        ControlPlaneHosts controlPlane, IEnumerable<EtcdMember> stacked, CancellationToken cancellationToken)
     {
-        HostSession[] nodes = await Task.WhenAll(stacked.Select(member => context.Hosts.OpenAsync(member, cancellationToken)));
-        HostQuery<bool>[] queries =
-        [
-            StoppedControlPlane.ForObjectRestore.IsStoppedQuery, StoppedControlPlane.ForExternalRestore.IsStoppedQuery,
-            StoppedControlPlane.Held.IsStoppedQuery,
-        ];
-        foreach (HostSession host in _servers.Select(server => server.Host.ApiServer.Session).Concat(nodes))
+        try
         {
-            try
+            InspectedHosts external = await controlPlane.InspectAsync(Hosts.Select(host => host.Target), [], cancellationToken);
+            ControlPlaneHost[] nodes = await controlPlane.InspectNodesAsync(stacked, [], cancellationToken);
+            foreach (ControlPlaneHost host in external.Hosts.Concat(nodes).Where(host => host.Stopped.Any()))
             {
-                if (queries.Any((await host.QueryAsync(queries, cancellationToken)).Of))
-                {
-                    context.Events.Warning($"kube-controller-manager is still stopped on {host.HostName}. For the next step, run:"
-                        + CommandText.Status(Topology, context.StagingPath));
-                }
+                context.Events.Warning($"kube-controller-manager is still stopped on {host}. For the next step, run:"
+                    + CommandText.Status(Topology, context.StagingPath));
             }
-            catch (EtcdHaException e)
-            {
-                context.Events.Warning($"The state of kube-controller-manager is unknown. {e.Message}");
-            }
+
+            external.RequireAll();
+        }
+        catch (EtcdHaException e)
+        {
+            context.Events.Warning($"The state of kube-controller-manager is unknown. {e.Message}");
         }
     }
 
     /// <summary>Warns about each API server whose Kubernetes CA is not the snapshot's, as after a new kubeadm init.</summary>
     /// <inheritdoc cref="RequireEncryptionKeysAsync" path="/param"/>
-    public async Task WarnAboutOtherCaAsync(IEnumerable<ApiServerHost> stacked, RestoreSource source, CancellationToken cancellationToken)
+    public async Task WarnAboutOtherCaAsync(
+        IEnumerable<ControlPlaneHost> stacked, RestoreSource source, CancellationToken cancellationToken)
     {
         PlacedCertificate? stored = null;
-        foreach (ApiServerHost server in _servers.Select(s => s.Host.ApiServer).Concat(stacked))
+        foreach (ApiServerHost server in Hosts.Concat(stacked).Select(host => host.ApiServer))
         {
             if (server.Found.Manifest?.ClientCaPath is { } path
                 && (stored ??= source.KubernetesCas(cancellationToken)).Fingerprints.Any()
@@ -199,21 +197,30 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
     }
 
     /// <summary>Finds the API servers, and warns about each one that will not be restarted. Changes nothing.</summary>
-    public async Task InspectAsync(CancellationToken cancellationToken)
+    /// <param name="found">The hosts, with the answer to the query of <see cref="StoppedControlPlane.ForExternalRestore"/>.</param>
+    public async Task InspectAsync(InspectedHosts found, CancellationToken cancellationToken)
     {
-        foreach (EtcdSshTarget target in Topology.Members.Aggregate(Topology, ControlPlaneRules.WithoutStackedNode).ControlPlaneHosts())
+        foreach ((EtcdSshTarget target, EtcdHaException error) in found.Failures)
         {
-            int known = _servers.Count;
+            LeaveOut(target.ToString(), error);
+        }
+
+        foreach (ControlPlaneHost host in found.Hosts)
+        {
             try
             {
-                await InspectAsync(await open(target, cancellationToken), cancellationToken);
+                await InspectAsync(host, cancellationToken);
             }
             catch (EtcdHaException e)
             {
-                bool isInspected = _servers.Count > known;
-                _failures.Add((isInspected ? _servers[^1].HostName : target.ToString(), e));
-                context.Events.Warning($"The API server on {_failures[^1].Host} will not be restarted after the restore. {e.Message}");
+                LeaveOut(host.Name, e);
             }
+        }
+
+        void LeaveOut(string host, EtcdHaException error)
+        {
+            _failures.Add((host, error));
+            context.Events.Warning($"The API server on {host} will not be restarted after the restore. {error.Message}");
         }
     }
 
@@ -241,7 +248,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
 
             if (server.NeedsEndpoints)
             {
-                var update = new ApiServerUpdate(Present, context.StagingPath, host.Client, host.ApiServer, context.Log)
+                var update = new ApiServerUpdate(Present, context.StagingPath, host, context.Log)
                 {
                     Endpoints = Present.ClientUrls(),
                     AlwaysRestarts = true,
@@ -263,7 +270,6 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
 
     private async Task InspectAsync(ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        await host.ApiServer.InspectAsync(cancellationToken);
         var server = new Server(host, UsesMembers: true, NeedsEndpoints: false, NeedsFiles: false);
         if (host.ApiServer.Found.Manifest is { } manifest)
         {
@@ -285,16 +291,13 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
                 return;
             }
 
-            server = new(host, usesMembers, hasOldEndpoints, await TrustsOtherCaAsync(host.Session, cancellationToken))
-            {
-                HasAdminConfig = await host.Session.QueryAsync(KubeadmConfigMap.HasAdminConfig, cancellationToken),
-            };
+            server = new(host, usesMembers, hasOldEndpoints, await TrustsOtherCaAsync(host.Session, cancellationToken));
         }
 
         if (host.ApiServer.Exists)
         {
             _servers.Add(server);
-            await Controllers.InspectAsync(host.Session, cancellationToken);
+            Controllers.Add(host);
             host.ApiServer.RequireRestartable();
         }
     }
@@ -342,7 +345,7 @@ internal sealed class RestoreApiServers(ClusterContext context, Func<EtcdSshTarg
 
     private sealed record Server(ControlPlaneHost Host, bool UsesMembers, bool NeedsEndpoints, bool NeedsFiles) : IApiServer
     {
-        public bool HasAdminConfig { get; init; }
+        public bool HasAdminConfig => Host is { HasAdminConfig: true, ApiServer.Found.Manifest: not null };
 
         public string HostName => Host.Name;
 

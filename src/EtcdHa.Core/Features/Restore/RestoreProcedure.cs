@@ -7,6 +7,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Install;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Features.Restore;
@@ -55,7 +56,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         EtcdMember[] empty = [.. state.ToStop.Where(member => !state.IsLive && state.Hosts[member.Name].Data.Metadata is null)];
         EtcdPhaseChange[] stops = Change.On(state.ToStop.Except(empty), Stop);
         bool stopsSurvivor = pending.Contains(state.Source.Survivor);
-        var stacked = new StackedControlPlane(Context, state);
+        var stacked = new StackedControlPlane(Context, state, _controlPlane!);
         Phase saveSnapshot = stacked
             .StartingAgainOnFailure(SafetySnapshot.Phase("save-snapshot", Context, token => Restore.SaveUndoSnapshotAsync(state, token)))
             .When(state.IsLive);
@@ -178,7 +179,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                     else if (!request.IsCopy)
                     {
                         Context.Events.Warning(state.IsStacked ? stacked.Advice : ApiServers.Advice);
-                        await ApiServers.WarnAboutStoppedAsync(state.IsStacked ? state.Members : [], token);
+                        await ApiServers.WarnAboutStoppedAsync(_controlPlane!, state.IsStacked ? state.Members : [], token);
                     }
 
                     await Restore.CleanUpAsync(state, Topology, token);
@@ -187,7 +188,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         ])
         {
             Preflight = Restore.Preflight(state),
-            OnAbort = ApiServers.Controllers.StartAsync,
+            OnAbort = ApiServers.Controllers.Pods.StartAsync,
             Notes =
             [
                 .. BackupReview.Notes(request, state.Ca), .. state.Ca.DroppedNotes(request, state), .. VersionNotes(state),
@@ -205,7 +206,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         RestoreState state = await Restore.ObserveAsync(cancellationToken);
         EtcdTopology original = request.Original ?? Context.Topology;
         _controlPlane ??= new(Context.With(state.Desired with { Members = state.Members }));
-        ApiServers = new(Context.With(state.Desired), _controlPlane.OpenAsync)
+        ApiServers = new(Context.With(state.Desired))
         {
             Ca = state.Ca.Certificate,
             Missing = state.Missing,
@@ -217,7 +218,9 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             ],
             FollowsAddresses = request is { Original: not null, IsCopy: false },
         };
-        await ApiServers.InspectAsync(cancellationToken);
+        InspectedHosts listed = await _controlPlane.InspectAsync(
+            state.Desired.WithoutStackedNodes(), [StoppedControlPlane.ForExternalRestore.Query], cancellationToken);
+        await ApiServers.InspectAsync(listed, cancellationToken);
         if (state.Source.IsSalvaged && !request.IsCopy)
         {
             _salvaged ??= SalvagedObjects.Read(state.Source.History(cancellationToken));

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Features.Restore;
 /// The Kubernetes components on the nodes of a stacked cluster. They are stopped before the data is replaced, and started when etcd is
 /// healthy again (Kubernetes documentation: "Restoring an etcd cluster"). On any other cluster, the phases have nothing to do.
 /// </summary>
-internal sealed class StackedControlPlane(ClusterContext context, RestoreState state)
+internal sealed class StackedControlPlane(ClusterContext context, RestoreState state, ControlPlaneHosts hosts)
 {
     private const string Components = "the API server, the controller manager and the scheduler";
 
@@ -22,7 +22,7 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     {
         Preconditions = [RequireNodesAsync],
         Pending = Change.On(Nodes, $"move their manifests to {Pods.Folder}, and restart the kubelet"),
-        Apply = token => context.OnHostsAsync(Nodes, (_, session, t) => Pods.StopAsync(session, t), token),
+        Apply = async token => await (await PodsOnAsync(Nodes, token)).StopAsync(token),
         OnFailure = StartAgainAsync,
     }.When(state.IsStacked && state.Pending.Length > 0);
 
@@ -55,8 +55,8 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
     public Phase StartingAgainOnFailure(Phase phase) => state.IsStacked ? phase with { OnFailure = StartAgainAsync } : phase;
 
     /// <summary>Returns the API servers on the members' nodes, inspected.</summary>
-    public Task<ApiServerHost[]> ApiServersAsync(CancellationToken cancellationToken)
-        => Task.WhenAll((state.IsStacked ? state.Members : []).Select(member => InspectAsync(member, cancellationToken)));
+    public Task<ControlPlaneHost[]> ApiServersAsync(CancellationToken cancellationToken)
+        => hosts.InspectNodesAsync(state.IsStacked ? state.Members : [], [], cancellationToken);
 
     // The restore issues no certificate and does not configure the kubelet, so etcd must be able to start with what the node has.
     private Task RequireNodesAsync(CancellationToken cancellationToken) => context.OnHostsAsync(
@@ -64,27 +64,25 @@ internal sealed class StackedControlPlane(ClusterContext context, RestoreState s
         (member, session, token) => PeerCertificate.RequireValidAsync(session, state.Desired, member, context.Clock.GetUtcNow(), token),
         cancellationToken);
 
-    private async Task<ApiServerHost> InspectAsync(EtcdMember member, CancellationToken cancellationToken)
+    // An interrupted restore may have stopped the components.
+    private async Task<StoppedPods> PodsOnAsync(EtcdMember[] nodes, CancellationToken cancellationToken) => new(context, Pods)
     {
-        var server = new ApiServerHost(
-            await context.Hosts.OpenAsync(member, cancellationToken),
-            token => context.Ssh.Connector.ConnectAsync(context.Hosts.TargetOf(member), token), context.Settings.HealthTimeout, context.Log,
-            context.Clock);
-        await server.InspectAsync(cancellationToken);
-        return server;
-    }
+        Hosts = [.. await Task.WhenAll(nodes.Select(node => context.Hosts.OpenAsync(node, cancellationToken)))],
+        MayBeStopped = true,
+    };
 
-    private Task StartAgainAsync(CancellationToken cancellationToken)
-        => context.OnHostsAsync(Nodes, (_, session, token) => Pods.StartAsync(session, token), cancellationToken);
+    private async Task StartAgainAsync(CancellationToken cancellationToken)
+        => await (await PodsOnAsync(Nodes, cancellationToken)).StartAsync(cancellationToken);
 
     // An API server that does not become ready must not keep the restore of etcd from finishing.
     private async Task StartAsync(CancellationToken cancellationToken)
     {
-        await context.OnHostsAsync(state.Members, (_, session, token) => Pods.StartAsync(session, token), cancellationToken);
+        await (await PodsOnAsync(state.Members, cancellationToken)).StartAsync(cancellationToken);
         await context.OnHostsAsync(
             state.Dropped.Where(member => state.Hosts.ContainsKey(member.Name)),
             (_, session, token) => Pods.AbandonAsync(session, token), cancellationToken);
-        foreach (ApiServerHost server in (await ApiServersAsync(cancellationToken)).Where(server => server.Found.Manifest is not null))
+        ControlPlaneHost[] nodes = await ApiServersAsync(cancellationToken);
+        foreach (ApiServerHost server in nodes.Select(node => node.ApiServer).Where(server => server.Found.Manifest is not null))
         {
             try
             {

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Status;
 
 /// <summary>Queries one API server. After a bad answer, it follows the path from the API server to etcd. Changes nothing.</summary>
 internal sealed class ApiServerProbe(
-    ClusterFacts facts, ControlPlaneCheck host, HostSession session, EtcdClusterClient etcd, TimeProvider clock)
+    ClusterFacts facts, ControlPlaneCheck host, ControlPlaneHost opened, IEtcdClusterClient etcd, TimeProvider clock)
 {
     // The UID of a static pod has no dashes. Other Pods can also have a container named kube-apiserver.
     private static readonly HostQuery<string[]> LogQuery = new(
@@ -24,11 +24,7 @@ internal sealed class ApiServerProbe(
         answer => answer.Values("apiserver-log"));
 
     private readonly ApiServerFacts _server = host.ApiServer!;
-
-    public required EtcdSshTarget Target { get; init; }
-
-    /// <summary>Opens another connection to the host, for a tunnel.</summary>
-    public required Func<CancellationToken, Task<ISshTransport>> Connect { get; init; }
+    private readonly HostSession _session = opened.Session;
 
     public required FactLimits Limits { get; init; }
 
@@ -43,7 +39,7 @@ internal sealed class ApiServerProbe(
         }
 
         // An API server without its etcd would only make the query wait.
-        ApiServerEndpoint[] endpoints = await ResolveAsync(_server.Servers, cancellationToken);
+        ApiServerEndpoint[] endpoints = await opened.Endpoints.ResolveAsync(Topology, _server.Servers, cancellationToken);
         if (endpoints.Length > 0 && endpoints.All(endpoint => endpoint.Member is { } member && !facts.IsHealthy(member)))
         {
             return null;
@@ -71,24 +67,6 @@ internal sealed class ApiServerProbe(
         return answers is { Works: false } or { EndpointError: not null } ? await WithEvidenceAsync(answers, cancellationToken) : answers;
     }
 
-    // The usual endpoints need no name resolution on the host.
-    private async Task<ApiServerEndpoint[]> ResolveAsync(IReadOnlyList<string> urls, CancellationToken cancellationToken)
-    {
-        urls = [.. urls.Take(MostHosts.MaxAddresses)];
-        ApiServerEndpoint[] plain = [.. urls.Select(url => new ApiServerEndpoint(url, Topology.Members.FirstOrDefault(m => IsAt(m, url))))];
-        if (plain.All(endpoint => endpoint.Member is not null))
-        {
-            return plain;
-        }
-
-        IReadOnlyList<EtcdExternalEndpoint> rows = await ControlPlaneInspector.CompareAsync(session, Topology, urls, cancellationToken);
-        return [.. urls.Zip(rows, (url, row) => new ApiServerEndpoint(url, row.State == EtcdExternalState.Ok ? row.EndpointMember : null))];
-
-        bool IsAt(EtcdMember member, string url)
-            => url == member.ClientUrl(Topology)
-                || (member == host.Member && url == $"https://127.0.0.1:{member.EffectiveClientPort(Topology)}");
-    }
-
     private async Task<ApiServerAnswers> QueryAsync(ApiServerAnswers answers, CancellationToken cancellationToken)
     {
         if (_server.Processes is [])
@@ -98,7 +76,7 @@ internal sealed class ApiServerProbe(
 
         Uri? url = _server.Manifest is null ? null : ApiServerHost.UrlOf(_server.Manifest);
         Task<(bool?, string)> readiness = ReadinessAsync(url, cancellationToken);
-        ApiServerRequests? requests = await session.QueryAsync(ApiServerRequests.Query(url, Limits.Member), cancellationToken);
+        ApiServerRequests? requests = await _session.QueryAsync(ApiServerRequests.Query(url, Limits.Member), cancellationToken);
         (bool? isReady, string why) = await readiness;
         (bool? works, string problem) = requests switch
         {
@@ -132,7 +110,7 @@ internal sealed class ApiServerProbe(
 
         string? unknown = null;
         string? problem = await ApiServerHealth.ProblemAsync(
-            Connect, url, cancellationToken,
+            opened.ApiServer.Connect, url, cancellationToken,
             unauthorized: () => unknown = "/readyz needs authentication",
             failed: error => unknown = IsRefused(error) ? null : error.Message);
         return unknown is null ? (problem is null, problem ?? "") : (null, unknown);
@@ -141,22 +119,8 @@ internal sealed class ApiServerProbe(
             => error.GetBaseException() is SshChannelRefusedException { Reason: SshChannelRefusedException.ConnectFailed };
     }
 
-    // The connection uses the workstation's client certificate, so the API server's key stays on its host.
-    private async Task<ApiServerEndpoint> TryAsync(ApiServerEndpoint endpoint, CancellationToken cancellationToken)
-    {
-        if (MemberUrl.Parse(endpoint.Url) is not { Scheme: "https" } url || Uri.CheckHostName(url.Host) == UriHostNameType.Unknown)
-        {
-            return endpoint with { Error = "it is not an https URL with a port" };
-        }
-
-        EtcdEndpointHealth row = await etcd.CheckFromAsync(Topology, Target, url, cancellationToken);
-        return row switch
-        {
-            { ClusterId: { } id } => endpoint with { IsOfCluster = id == facts.Quorum.ClusterId },
-            { Healthy: true } or { IsRouteBlocked: true } => endpoint,
-            _ => endpoint with { Error = row.Error },
-        };
-    }
+    private Task<ApiServerEndpoint> TryAsync(ApiServerEndpoint endpoint, CancellationToken cancellationToken)
+        => opened.Endpoints.ProbeAsync(Topology, endpoint, [facts.Quorum.ClusterId], cancellationToken);
 
     // Under load, the cache is ahead of any revision that was read before it.
     private async Task<long?> RevisionAsync(long? cache, CancellationToken cancellationToken)
@@ -173,13 +137,13 @@ internal sealed class ApiServerProbe(
 
         IReadOnlyList<string> urls = ObservedExternalEtcd.Read(text, KubeadmConfigMap.Name).Endpoints;
         IEnumerable<string> working = answers.Endpoints.Where(endpoint => endpoint.IsOfCluster == true).Select(endpoint => endpoint.Url);
-        return await ControlPlaneInspector.IsOutdatedAsync(session, Topology, urls, working, cancellationToken) ? urls : null;
+        return await ControlPlaneInspector.IsOutdatedAsync(_session, Topology, urls, working, cancellationToken) ? urls : null;
     }
 
     private async Task<ApiServerAnswers> WithEvidenceAsync(ApiServerAnswers answers, CancellationToken cancellationToken)
     {
         HostQuery<KubeadmNode> files = KubeadmNode.Query(Topology.ControlPlaneCertificatesDirectory);
-        HostAnswer answer = await session.QueryAsync([LogQuery, files], cancellationToken, mayFail: true);
+        HostAnswer answer = await _session.QueryAsync([LogQuery, files], cancellationToken, mayFail: true);
         KubeadmNode node = answer.Of(files);
         return answers with
         {

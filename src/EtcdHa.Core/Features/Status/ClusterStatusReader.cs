@@ -72,7 +72,9 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
             LoginTimeout = options.Limits.Host - options.Limits.Member,
             RequestTimeout = options.Limits.Request,
         };
-        DriftReader? drift = options.Parts.HasFlag(FactParts.Drift) ? new(new(topology, stagingPath, hosts, etcd) { Clock = clock }) : null;
+        ClusterContext context = new(topology, stagingPath, hosts, etcd) { Clock = clock, Ssh = ssh };
+        await using ControlPlaneReader apiServers = new(context, options.Limits);
+        DriftReader? drift = options.Parts.HasFlag(FactParts.Drift) ? new(context) : null;
         ClusterFactsReader reader = new(topology, stagingPath, hosts, etcd, clock)
         {
             Limits = options.Limits,
@@ -83,7 +85,7 @@ internal sealed class ClusterStatusReader(ISshConnector connector, SshTargetReso
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.Limits.Cutoff);
         Task<ClusterFacts> checking = options.Parts.HasFlag(FactParts.ControlPlane)
-            ? new ControlPlaneReader(topology, ssh, etcd, options.Limits, clock).ReadAsync(reader.Queried, limit.Token)
+            ? apiServers.ReadAsync(reader.Queried, limit.Token)
             : reader.Queried;
         ClusterFacts facts = await reader.ReadAsync(topology.Members, options.Parts, cancellationToken);
         ClusterFacts controlPlane = await checking;

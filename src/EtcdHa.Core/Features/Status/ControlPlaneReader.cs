@@ -13,29 +13,29 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.Status;
 
 /// <summary>Checks the listed control plane hosts, and the members' hosts with an API server. Changes nothing.</summary>
-internal sealed class ControlPlaneReader(
-    EtcdTopology topology, SshAccess ssh, EtcdClusterClient etcd, FactLimits limits, TimeProvider clock)
+internal sealed class ControlPlaneReader(ClusterContext context, FactLimits limits) : IAsyncDisposable
 {
-    private static readonly StoppedControlPlane[] Groups =
-        [StoppedControlPlane.ForExternalRestore, StoppedControlPlane.ForObjectRestore, StoppedControlPlane.Held];
+    private readonly ControlPlaneHosts _hosts = new(context) { IsReadOnly = true };
+
+    private EtcdTopology Topology => context.Topology;
 
     /// <summary>Returns the facts with <see cref="ClusterFacts.ControlPlane"/> and <see cref="ClusterFacts.Kubernetes"/>.</summary>
     /// <param name="querying">Completes when the members' health is known. The listed hosts are inspected meanwhile.</param>
     public async Task<ClusterFacts> ReadAsync(Task<ClusterFacts> querying, CancellationToken cancellationToken)
     {
         Task<ClusterFacts> reading = WithUseAsync(querying, cancellationToken);
-        ControlPlaneCheck[] listed = await Task.WhenAll(topology.ControlPlaneHosts().Select(target => CheckAsync(target, isListed: true)));
+        ControlPlaneCheck[] listed = await Task.WhenAll(Topology.ControlPlaneHosts().Select(target => CheckAsync(target, isListed: true)));
         ClusterFacts facts = await reading;
         EtcdSshTarget[] unlisted = [.. Unlisted(facts, listed)];
         ControlPlaneCheck[] others = await Task.WhenAll(unlisted.Select(target => CheckAsync(target, isListed: false)));
         facts = facts with { ControlPlane = [.. listed, .. others] };
-        EtcdSshTarget[] targets = [.. topology.ControlPlaneHosts(), .. unlisted];
+        EtcdSshTarget[] targets = [.. Topology.ControlPlaneHosts(), .. unlisted];
         return await FactLimits.OrAsync(WithComparisonAsync(facts, targets, cancellationToken), _ => facts);
 
         async Task<ControlPlaneCheck> CheckAsync(EtcdSshTarget target, bool isListed)
         {
-            EtcdMember? member = topology.Members.FirstOrDefault(
-                one => one.SshTargetOrDefault() == target || topology.FindControlPlaneHost(one.SshTargetOrDefault()) == target);
+            EtcdMember? member = Topology.Members.FirstOrDefault(
+                one => one.SshTargetOrDefault() == target || Topology.FindControlPlaneHost(one.SshTargetOrDefault()) == target);
             ControlPlaneCheck host = new(member?.Name ?? target.ToString(), [])
             {
                 IsListed = isListed,
@@ -46,6 +46,8 @@ internal sealed class ControlPlaneReader(
         }
     }
 
+    public ValueTask DisposeAsync() => _hosts.DisposeAsync();
+
     private async Task<ClusterFacts> WithUseAsync(Task<ClusterFacts> querying, CancellationToken cancellationToken)
     {
         ClusterFacts facts = await querying;
@@ -54,7 +56,7 @@ internal sealed class ControlPlaneReader(
             : facts;
 
         async Task<ClusterFacts> ReadAsync()
-            => facts with { Kubernetes = await etcd.CallAsync(topology, member, KubernetesUse.Read, cancellationToken) };
+            => facts with { Kubernetes = await context.Etcd.CallAsync(Topology, member, KubernetesUse.Read, cancellationToken) };
     }
 
     // A wrong encryption key gives the same error as a damaged value, so every API server is asked about each unreadable object.
@@ -66,7 +68,7 @@ internal sealed class ControlPlaneReader(
             return facts;
         }
 
-        var keys = new MemberKeys(etcd, topology, member);
+        var keys = new MemberKeys(context.Etcd, Topology, member);
         SuspectObject[] suspects = await FactLimits.OrAsync(
             SuspectObject.DescribeAsync(unreadable, keys.ReadAsync, keys.ValueAsync, cancellationToken),
             _ => [.. unreadable.Select(key => new SuspectObject(key))]);
@@ -76,21 +78,19 @@ internal sealed class ControlPlaneReader(
 
         async Task<ControlPlaneCheck> AskAsync(ControlPlaneCheck host, EtcdSshTarget target)
         {
-            if (host is not { Failure: null, ApiServer: { Processes: [_, ..] } server })
+            if (host is not { Failure: null, ApiServer.Processes: [_, ..] })
             {
                 return host;
             }
 
-            ResolvedSshTarget resolved = ssh.Targets.Resolve(target, topology);
-            await using HostSession session = await HostSession.OpenAsync(ssh.Connector, resolved, run: null, cancellationToken);
-            ObjectListing listing = new(session, server.Manifest, keys.ReadAsync);
+            ObjectListing listing = new((await _hosts.OpenAsync(target, cancellationToken)).ApiServer.Kubectl, keys.ReadAsync);
             return host with { Objects = await listing.CompareAsync(host.Objects ?? new(), suspects, cancellationToken) };
         }
     }
 
     private IEnumerable<EtcdSshTarget> Unlisted(ClusterFacts facts, ControlPlaneCheck[] listed)
     {
-        string[] named = topology.HasNoControlPlane() ? [] : [.. facts.Kubernetes?.Addresses ?? []];
+        string[] named = Topology.HasNoControlPlane() ? [] : [.. facts.Kubernetes?.Addresses ?? []];
         string[] known = [.. listed.SelectMany(host => host.Addresses)];
         return from host in facts.OwnHosts
                where host.HasApiServer || host.Node?.HasAdminConfig == true || named.Contains(host.Member.Address)
@@ -106,18 +106,12 @@ internal sealed class ControlPlaneReader(
         limit.CancelAfter(time);
         try
         {
-            ResolvedSshTarget resolved = ssh.Targets.Resolve(target, topology);
-            await using HostSession session = await HostSession.OpenAsync(ssh.Connector, resolved, run: null, limit.Token);
-            host = await WithFilesAsync(host, session, limit.Token);
-            var probe = new ApiServerProbe(await reading, host, session, etcd, clock)
-            {
-                Target = target,
-                Connect = token => ssh.Connector.ConnectAsync(resolved, token),
-                Limits = limits,
-            };
+            ControlPlaneHost opened = await _hosts.OpenAsync(target, limit.Token);
+            host = await WithFilesAsync(host, opened, limit.Token);
+            var probe = new ApiServerProbe(await reading, host, opened, context.Etcd, context.Clock) { Limits = limits };
             time = limits.Cutoff;
             Task<ApiServerAnswers?> probing = probe.RunAsync(cancellationToken);
-            host = host with { Objects = await FactLimits.OrAsync(ListAsync(await reading, host, session, cancellationToken), _ => null) };
+            host = host with { Objects = await FactLimits.OrAsync(ListAsync(await reading, host, opened, cancellationToken), _ => null) };
             return host with { Answers = await probing };
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
@@ -127,35 +121,32 @@ internal sealed class ControlPlaneReader(
     }
 
     private async Task<ListedObjects?> ListAsync(
-        ClusterFacts facts, ControlPlaneCheck host, HostSession session, CancellationToken cancellationToken)
+        ClusterFacts facts, ControlPlaneCheck host, ControlPlaneHost opened, CancellationToken cancellationToken)
     {
         bool checksAll = host.Stopped.Contains(StoppedControlPlane.Held) || host.FailingTypes is [];
-        if (host.ApiServer is not { Processes: [_, ..] } server || facts is not { HasQuorum: true, View.Endpoint: { } member })
+        if (host.ApiServer is not { Processes: [_, ..] } || facts is not { HasQuorum: true, View.Endpoint: { } member })
         {
             return null;
         }
 
-        ObjectListing listing = new(session, server.Manifest, new MemberKeys(etcd, topology, member).ReadAsync);
+        ObjectListing listing = new(opened.ApiServer.Kubectl, new MemberKeys(context.Etcd, Topology, member).ReadAsync);
         return await (checksAll ? listing.ReadAsync(cancellationToken) : listing.ReadAsync(host.FailingTypes ?? [], cancellationToken));
     }
 
-    private async Task<ControlPlaneCheck> WithFilesAsync(ControlPlaneCheck host, HostSession session, CancellationToken cancellationToken)
+    private async Task<ControlPlaneCheck> WithFilesAsync(
+        ControlPlaneCheck host, ControlPlaneHost opened, CancellationToken cancellationToken)
     {
+        HostSession session = opened.Session;
         HostCertificates files = new(
-            new(clock.GetUtcNow(), CertificateReview.ExpiryWarningPeriod), HostCertificates.TemplateFor(session, topology, member: null));
+            new(context.Clock.GetUtcNow(), CertificateReview.ExpiryWarningPeriod),
+            HostCertificates.TemplateFor(session, Topology, member: null));
         (ObservedCertificates seen, HostAnswer answer) = await files.OfApiServerAsync(
             session,
-            [
-                OperationRecord.Query, AddressCheck.Addresses, LastIntervention.Query, ObjectListing.FailingTypesQuery,
-                KubeadmConfigMap.HasAdminConfig, KubeadmSetUp.Query, .. Groups.Select(group => group.IsStoppedQuery),
-            ],
+            [.. ControlPlaneHost.Queries, OperationRecord.Query, LastIntervention.Query, ObjectListing.FailingTypesQuery,
+                KubeadmSetUp.Query],
             cancellationToken);
-        ApiServerFacts server = answer.Of(ApiServerFacts.Query);
-        string?[] addresses =
-        [
-            .. host.Addresses, server.Manifest?["advertise-address"],
-            .. answer.Of(AddressCheck.Addresses).Where(AddressCheck.IsRoutable).Select(address => address.ToString()),
-        ];
+        ControlPlaneHost found = opened.With(answer);
+        ApiServerFacts server = found.ApiServer.Found;
         return host with
         {
             // Without a manifest, only the topology says which files the API server uses.
@@ -165,12 +156,12 @@ internal sealed class ControlPlaneReader(
                 ? await session.QueryAsync(PlacedCertificate.Query(clientCa), cancellationToken)
                 : null,
             ApiServer = server,
-            Addresses = [.. addresses.OfType<string>().Distinct()],
+            Addresses = [.. host.Addresses.Union(found.Addresses)],
             FailingTypes = answer.Of(ObjectListing.FailingTypesQuery),
-            HasAdminConfig = answer.Of(KubeadmConfigMap.HasAdminConfig),
+            HasAdminConfig = found.HasAdminConfig,
             SetUpAt = answer.Of(KubeadmSetUp.Query),
             IntervenedAt = answer.Of(LastIntervention.Query),
-            Stopped = [.. Groups.Where(group => answer.Of(group.IsStoppedQuery))],
+            Stopped = [.. found.Stopped],
             ObjectRestore = answer.Of(OperationRecord.Query).OfType<ObjectRestoreRecord>().FirstOrDefault(),
         };
     }

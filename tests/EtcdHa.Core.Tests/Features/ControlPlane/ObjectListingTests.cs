@@ -22,7 +22,7 @@ public sealed class ObjectListingTests
         host.Install("kubectl", $"echo 'Error from server{error}' >&2; exit 1");
 
         ListedObjects listed =
-            await new ObjectListing(host.Session, manifest: null, Keys).ReadAsync(["secrets"], TestContext.Current.CancellationToken);
+            await new ObjectListing(new(host.Session, null), Keys).ReadAsync(["secrets"], TestContext.Current.CancellationToken);
 
         Assert.Equal(["secrets"], listed.UnlistableTypes);
         Assert.Equal(isUnreadable ? 1 : 0, listed.Unreadable.Count);
@@ -61,7 +61,7 @@ public sealed class ObjectListingTests
             """);
 
         SuspectObject[] suspects = await SuspectObject.DescribeAsync([suspect], Keys, ValueOf, token);
-        ListedObjects listed = await new ObjectListing(host.Session, manifest: null, Keys).CompareAsync(new(), suspects, token);
+        ListedObjects listed = await new ObjectListing(new(host.Session, null), Keys).CompareAsync(new(), suspects, token);
 
         IEnumerable<string> verdicts = listed.Readable.Select(_ => "readable").Concat(listed.Unreadable.Select(_ => "unreadable"))
             .Concat(listed.WithWorkingKey.Select(_ => "with a working key"));

@@ -12,9 +12,10 @@ public sealed class RestoreApiServersTests
             new EtcdTopology { KubernetesVersion = "v1.33.13", Members = [new("infra0", "10.0.0.6")], ControlPlane = [new("cp1")] };
         List<string> warnings = [];
         var context = new ClusterContext(topology, "/staging", null!, null!) { Events = new() { Warning = warnings.Add } };
-        var servers = new RestoreApiServers(context, (host, _) => throw new EtcdSshException(EtcdError.SshConnectionLost, host));
+        var servers = new RestoreApiServers(context);
+        var lost = new EtcdSshException(EtcdError.SshConnectionLost, "cp1");
 
-        await servers.InspectAsync(TestContext.Current.CancellationToken);
+        await servers.InspectAsync(new([], [(new("cp1"), lost)]), TestContext.Current.CancellationToken);
         await servers.RestartAsync(TestContext.Current.CancellationToken);
 
         Assert.Contains("cp1", Assert.Single(warnings), StringComparison.Ordinal);

@@ -1,7 +1,7 @@
-using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Tests.Host;
 
-namespace EtcdHa.Core.Tests.Features.Status;
+namespace EtcdHa.Core.Tests.Features.ControlPlane;
 
 [Integration]
 public sealed class ApiServerRequestsTests

@@ -1,6 +1,6 @@
-using EtcdHa.Core.Features.Status;
+using EtcdHa.Core.Features.ControlPlane;
 
-namespace EtcdHa.Core.Tests.Features.Status;
+namespace EtcdHa.Core.Tests.Features.ControlPlane;
 
 public sealed class ClientErrorTests
 {

@@ -7,7 +7,7 @@ using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 
-namespace EtcdHa.Core.Features.Status;
+namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>The results of real requests to one API server. They only read, and use kubectl and admin.conf on its host.</summary>
 /// <param name="Error">Why the API server did not return an object from etcd; null if it did.</param>
@@ -42,16 +42,14 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
     /// <param name="local">The URL of the host's own API server; null if it is unknown.</param>
     public static HostQuery<ApiServerRequests?> Query(Uri? local, TimeSpan timeout)
     {
-        int seconds = (int)Math.Ceiling(timeout.TotalSeconds);
         string own = PosixShell.Join(ShellSteps.KubectlServer(local));
 
         // With --raw, kubectl writes no discovery cache. The pipe runs the requests at the same time, and keeps their lines apart.
-        string script = string.Create(CultureInfo.InvariantCulture, $$"""
+        string script = $$"""
             if [ ! -f {{KubeadmNode.Folder}}/admin.conf ] || ! command -v kubectl >/dev/null; then exit 0; fi
             get() {
                 name=$1 code=0; shift
-                text=$(timeout {{2 * seconds}} {{ShellSteps.Kubectl}} \
-                    --request-timeout={{seconds}}s get --raw "$@" 2>&1 </dev/null) || code=$?
+                text=$({{Kubectl.Command(timeout)}} get --raw "$@" 2>&1 </dev/null) || code=$?
                 printf 'request|%s|%s|%s\n' "$name" "$code" "$(printf %s "$text" | base64 -w0)"
                 return "$code"
             }
@@ -59,7 +57,7 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
                 get endpoint {{FromEtcd}} || get local {{FromEtcd}} {{own}} || :
                 prefixed ''
             }
-            """);
+            """;
         return new(script.ReplaceLineEndings("\n"), Read);
     }
 
@@ -91,7 +89,7 @@ internal sealed record ApiServerRequests(string? Error, string? EndpointError, l
         // The API server needs etcd to know that an object does not exist.
         public string? Error => IsSuccess || Text.Contains("(NotFound): configmaps", StringComparison.Ordinal)
             ? null
-            : TerminalText.Line(Redaction.Line(Text.Length == 0 ? "kubectl got no answer in time" : LastLine)).TrimEnd('.');
+            : TerminalText.Line(Redaction.Line(Text.Length == 0 ? Kubectl.NoAnswer : LastLine)).TrimEnd('.');
 
         public bool HasTimedOut
             => Text.Length == 0 || LastLine.Split(["Timeout", "timeout", "deadline exceeded"], StringSplitOptions.None).Length > 1;

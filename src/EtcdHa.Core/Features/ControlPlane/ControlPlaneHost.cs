@@ -1,0 +1,69 @@
+using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Host;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <summary>A control plane host with an open SSH connection. <see cref="ControlPlaneHosts"/> creates it.</summary>
+/// <param name="Member">The member whose client certificate this host gets. If the host runs etcd, this is its own member.</param>
+internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiServer, EtcdMember Member)
+{
+    private static readonly StoppedControlPlane[] Groups =
+        [StoppedControlPlane.ForExternalRestore, StoppedControlPlane.ForObjectRestore, StoppedControlPlane.Held];
+
+    private static readonly HostQuery Identity = new("""
+        read -r name < /proc/sys/kernel/hostname
+        printf 'control-plane-name|%s\n' "$name"
+        printf 'control-plane-id|%s %s\n' "$(cat /proc/sys/kernel/random/boot_id)" "$(readlink /proc/self/ns/net)"
+        [ ! -e /etc/kubernetes/admin.conf ] || echo 'admin|yes'
+        """.ReplaceLineEndings("\n"));
+
+    /// <summary>What every command reads from a control plane host.</summary>
+    public static IReadOnlyList<HostQuery> Queries { get; } =
+        [ApiServerFacts.Query, Identity, AddressCheck.Addresses, .. Groups.Select(group => group.IsStoppedQuery)];
+
+    public EtcdSshTarget Target { get; init; } = null!;
+
+    public EtcdEndpoints Endpoints { get; init; } = null!;
+
+    /// <summary>The answer to <see cref="Queries"/>, and to those that the command has added.</summary>
+    public HostAnswer Answer { get => field ?? throw new InvalidOperationException($"{Name} has not been inspected."); private init; }
+
+    public HostSession Session => ApiServer.Session;
+
+    public string Name => Session.HostName;
+
+    /// <summary>Identifies the running host. Containers share the kernel's boot ID, so the network namespace is part of it.</summary>
+    public string Id => Answer.Value("control-plane-id") ?? Name;
+
+    /// <summary>Whether kubeadm has set the host up as a control plane node.</summary>
+    public bool HasAdminConfig => Answer.Value("admin") is not null;
+
+    /// <summary>The address that the API server advertises, and the host's routable addresses.</summary>
+    public IEnumerable<string> Addresses
+    {
+        get
+        {
+            IEnumerable<string> own = Answer.Of(AddressCheck.Addresses).Where(AddressCheck.IsRoutable).Select(one => one.ToString());
+            return own.Prepend(ApiServer.Found.Manifest?["advertise-address"]).OfType<string>();
+        }
+    }
+
+    /// <summary>The names and addresses by which the topology or Kubernetes may know the host.</summary>
+    public IEnumerable<string> Names => [Target.HostName, .. Answer.Values("control-plane-name"), .. Addresses];
+
+    /// <summary>The groups of components that a command has stopped, and has not started again.</summary>
+    public IEnumerable<StoppedControlPlane> Stopped => Groups.Where(group => Answer.Of(group.IsStoppedQuery));
+
+    /// <param name="more">Further queries for the same round trip.</param>
+    public async Task<ControlPlaneHost> InspectAsync(IReadOnlyList<HostQuery> more, CancellationToken cancellationToken)
+        => With(await Session.QueryAsync([.. Queries, .. more], cancellationToken));
+
+    /// <summary>Returns the inspected host, given the answer to <see cref="Queries"/>.</summary>
+    public ControlPlaneHost With(HostAnswer answer)
+    {
+        ApiServer.Found = answer.Of(ApiServerFacts.Query);
+        return this with { Answer = answer };
+    }
+
+    public override string ToString() => Name;
+}

@@ -1,0 +1,68 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.ControlPlane;
+
+/// <param name="Problem">Why kubectl has failed, as a sentence that starts with the host; null if it has succeeded.</param>
+internal sealed record KubectlResult(string Output, string? Problem);
+
+/// <summary>
+/// Sends requests to one host's own API server, with kubectl and admin.conf on that host. The API servers of a cluster may differ, for
+/// example in their encryption keys.
+/// </summary>
+/// <param name="manifest">Null for the server that admin.conf names, which is usually a load balancer.</param>
+internal sealed partial class Kubectl(HostSession session, ApiServerManifest? manifest)
+{
+    public const string NoAnswer = "kubectl got no answer in time";
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(100);
+    private static readonly TimeSpan ScriptMargin = TimeSpan.FromSeconds(20);
+
+    private string[] Server => ShellSteps.KubectlServer(manifest is null ? null : ApiServerHost.UrlOf(manifest));
+
+    /// <summary>Returns the shell words that start kubectl. It is ended after twice the timeout, because it repeats some requests.</summary>
+    public static string Command(TimeSpan? requestTimeout = null)
+    {
+        int seconds = (int)Math.Ceiling((requestTimeout ?? RequestTimeout).TotalSeconds);
+        return string.Create(CultureInfo.InvariantCulture, $"timeout {2 * seconds} {ShellSteps.Kubectl} --request-timeout={seconds}s");
+    }
+
+    /// <summary>The command must be safe to repeat.</summary>
+    public async Task<KubectlResult> RunAsync(IEnumerable<string> arguments, CancellationToken cancellationToken, string input = "")
+    {
+        string script = $"printf %s {PosixShell.Quote(input)} | {Command()} {PosixShell.Join([.. Server, .. arguments])}\n";
+        RemoteOutput output = await RunScriptAsync(script, RequestTimeout, cancellationToken);
+        if (output.ExitCode == 0)
+        {
+            return new(output.Text, null);
+        }
+
+        string error = TerminalText.Line(QuotedContent().Replace(output.ErrorText, "").TrimEnd().Split('\n')[^1]).TrimEnd('.');
+        return new("", $"{session.HostName}: {(error.Length > 0 ? error : NoAnswer)}.");
+    }
+
+    /// <summary>Runs a long read whose error must stay on the host, because it can quote a stored value.</summary>
+    /// <param name="onError">A script that turns the variable <c>error</c> into an exit code.</param>
+    public Task<RemoteOutput> RunWithoutErrorTextAsync(IEnumerable<string> arguments, string onError, CancellationToken cancellationToken)
+    {
+        string script = string.Create(CultureInfo.InvariantCulture, $$"""
+            set -- {{PosixShell.Join([.. Server, .. arguments])}}
+            { error=$(timeout {{ListTimeout.TotalSeconds}} {{ShellSteps.Kubectl}} --cache-dir=/dev/null "$@" 2>&1 >&4); } 4>&1 && exit
+            {{onError}}
+
+            """);
+        return RunScriptAsync(script.ReplaceLineEndings("\n"), ListTimeout, cancellationToken);
+    }
+
+    private Task<RemoteOutput> RunScriptAsync(string script, TimeSpan timeout, CancellationToken cancellationToken)
+        => session.RunAsync("run kubectl", script, timeout + ScriptMargin, cancellationToken, repeatable: true);
+
+    // The reason of a validation or an admission check can quote the object, which may be a Secret.
+    [GeneratedRegex("(?<=denied (the )?request|is invalid):.*", RegexOptions.Singleline)]
+    private static partial Regex QuotedContent();
+}
