@@ -21,7 +21,9 @@ public sealed class CommandCauseTests(OwnClusters clusters)
         Assert.Contains(result.Warnings, warning => warning.Contains("the kubelet's version is v1.31.14", StringComparison.Ordinal));
         Assert.Contains("(peer port)", result.Errors[0].ToString(), StringComparison.Ordinal);
         Assert.Contains("tcp dport 2380 accept", result.Errors[0].ErrorDetails.RecommendedAction, StringComparison.Ordinal);
-        foreach (EtcdAction step in Steps(folder).Where(step => step.Description.Contains("open TCP port", StringComparison.Ordinal)))
+        EtcdAction[] opening = [.. Steps(folder).Where(step => step.Description.Contains("Open TCP port", StringComparison.Ordinal))];
+        Assert.NotEmpty(opening);
+        foreach (EtcdAction step in opening)
         {
             ShellAdvice.Follow(step.Description, hosts);
         }
