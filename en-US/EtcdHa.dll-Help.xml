@@ -33297,7 +33297,7 @@
       <maml:para>The kubelet then restarts the API server. The cmdlet waits until the API server answers /readyz before it updates the next host. If the API server does not become ready, the old manifest is restored and the remaining hosts are not changed.</maml:para>
       <maml:para>The cmdlet does not restart the last ready API server while the other API servers are down. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation prompt says so. With -Restart, an API server is restarted even if its etcd endpoints do not change. To cause that restart, the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in the API server's manifest.</maml:para>
       <maml:para>Finally, the cmdlet updates the kubeadm-config ConfigMap by running kubectl on one of the control plane hosts. If the ConfigMap cannot be updated, a warning shows what you must change in it.</maml:para>
-      <maml:para>An API server that uses none of this cluster's etcd members belongs to another Kubernetes cluster. The cmdlet changes such an API server only if you specify -AllowOtherCluster.</maml:para>
+      <maml:para>An endpoint that leads to this cluster although it is not a member, such as a load balancer, is kept. If none of an API server's endpoints leads to this cluster, the API server may belong to another Kubernetes cluster. The cmdlet changes such an API server only if you specify -AllowOtherCluster.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdExternalConfigUpdate for each host and for the ConfigMap. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
@@ -33343,7 +33343,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOtherCluster</maml:name>
           <maml:description>
-            <maml:para>Also updates an API server whose current etcd endpoints include none of this cluster's members. By default, such an API server is refused, because it uses another etcd cluster.</maml:para>
+            <maml:para>Also updates an API server none of whose etcd endpoints leads to this cluster. By default, such an API server is refused, because it may use another etcd cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -33510,7 +33510,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowOtherCluster</maml:name>
         <maml:description>
-          <maml:para>Also updates an API server whose current etcd endpoints include none of this cluster's members. By default, such an API server is refused, because it uses another etcd cluster.</maml:para>
+          <maml:para>Also updates an API server none of whose etcd endpoints leads to this cluster. By default, such an API server is refused, because it may use another etcd cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>

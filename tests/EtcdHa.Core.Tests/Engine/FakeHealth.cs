@@ -23,6 +23,9 @@ internal sealed record FakeHealth : IEtcdClusterClient
     /// <summary>The health of any client URL from etcd's member list; null for a timeout.</summary>
     public EtcdEndpointHealth? Listed { get; init; }
 
+    /// <summary>Returns the ID of the cluster that answers at a host that is not a member; null if none does.</summary>
+    public Func<string, string?> ClusterAt { get; init; } = _ => null;
+
     public Func<string[]> Alarms { get; init; } = () => [];
 
     /// <summary>Null if no member reports it.</summary>
@@ -135,7 +138,18 @@ internal sealed record FakeHealth : IEtcdClusterClient
     };
 
     public Task<EtcdEndpointHealth> CheckFromAsync(
-        EtcdTopology topology, EtcdSshTarget from, MemberUrl url, CancellationToken cancellationToken) => throw new NotSupportedException();
+        EtcdTopology topology, EtcdSshTarget from, MemberUrl url, CancellationToken cancellationToken)
+    {
+        string? id = ClusterAt(url.Host);
+        return Task.FromResult(new EtcdEndpointHealth
+        {
+            Endpoint = url.Host,
+            Healthy = id is not null,
+            Took = default,
+            ClusterId = id,
+            Error = id is null ? "connection refused" : "",
+        });
+    }
 
     public void ReloadCredentials()
     {

@@ -71,7 +71,7 @@ up_is_complete() { # COUNT
 
 bring_up() { # COUNT DRIVER KUBELET
     local host number hosts=()
-    install_tools ip:iproute2 nsenter:util-linux ssh:openssh-client nft:nftables perl:perl-base strace:strace tmux:tmux
+    install_tools ip:iproute2 nsenter:util-linux ssh:openssh-client nft:nftables perl:perl-base strace:strace tmux:tmux haproxy:haproxy
     end_cgroup build
     pick_rootfs
     "$2_prepare"

@@ -194,7 +194,7 @@ internal sealed partial record ClusterFacts
                 + $"although kubeadm had set up {first.Host} by {Utc(first.SetUpAt!.Value)}";
 
             static bool UsesOtherEtcd(ControlPlaneCheck host)
-                => host.Answers is { UsesCluster: false } answers && answers.Endpoints.Any(endpoint => endpoint.IsOfCluster == false);
+                => ApiServerEndpoint.UseOf(host.Answers?.Endpoints ?? []) == EtcdUse.OtherCluster;
 
             static string Utc(DateTimeOffset time) => time.ToString("u", CultureInfo.InvariantCulture);
         }

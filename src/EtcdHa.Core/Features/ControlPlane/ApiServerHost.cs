@@ -98,6 +98,26 @@ internal sealed class ApiServerHost(
         }
     }
 
+    /// <summary>Checks whether the API server passes /readyz, which includes a read from etcd.</summary>
+    public async Task<bool> CanReadEtcdAsync(CancellationToken cancellationToken)
+    {
+        if (Found.Processes.Count == 0)
+        {
+            return false;
+        }
+
+        // The API server may reject anonymous requests, and the host may forbid tunnels.
+        bool isAnonymousAllowed = true;
+        string? problem = await ApiServerHealth.ProblemAsync(
+            connect, UrlOf(Found.Manifest), cancellationToken, unauthorized: () => isAnonymousAllowed = false);
+        return (problem is null && isAnonymousAllowed)
+            || (await Kubectl.RunAsync(["get", "--raw", "/readyz"], cancellationToken)).Problem is null;
+    }
+
+    /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>.</exception>
+    public ApiServerManifest RequireManifest()
+        => Found.Manifest ?? throw new EtcdHostException(EtcdError.ApiServerNotFound, HostName, ApiServerFacts.Path) { Subject = HostName };
+
     /// <exception cref="EtcdHostException"><c>ApiServerManualRestartRequired</c>.</exception>
     public void RequireRestartable()
     {

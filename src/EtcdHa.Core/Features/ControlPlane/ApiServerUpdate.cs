@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
@@ -14,6 +15,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 internal sealed class ApiServerUpdate(EtcdTopology topology, string stagingPath, ControlPlaneHost host, OperationLog log) : IApiServer
 {
     private string _desired = "";
+    private ApiServerEndpoint[]? _endpoints;
 
     public ControlPlaneHost Host => host;
 
@@ -26,7 +28,7 @@ internal sealed class ApiServerUpdate(EtcdTopology topology, string stagingPath,
 
     /// <summary>
     /// The exact endpoints to set, for a migration. The API server then keeps its certificate files, wherever they are. If null, the
-    /// endpoints are the members' client URLs.
+    /// endpoints are the members' client URLs, and a load balancer stays.
     /// </summary>
     public IReadOnlyList<string>? Endpoints { get; init; }
 
@@ -36,20 +38,28 @@ internal sealed class ApiServerUpdate(EtcdTopology topology, string stagingPath,
 
     private ApiServerFacts Found => host.ApiServer.Found;
 
-    /// <summary>Whether the etcd endpoints in the API server's manifest differ from the members' client URLs.</summary>
+    /// <summary>Whether the etcd endpoints in the API server's manifest must change.</summary>
     public bool IsDue => _desired != Found.Text;
 
-    /// <param name="mayBeOthers">Whether to accept an API server whose etcd endpoints include none of the topology's members.</param>
+    /// <param name="mayBeOthers">Whether to accept an API server none of whose endpoints is known to lead to the cluster.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerCertificatePathMismatch</c>,
     /// <c>ApiServerUsesOtherEtcd</c>, <c>ApiServerManifestUnsupported</c>, <c>ApiServerKubeletStopped</c>.</exception>
     public async Task ObserveAsync(bool mayBeOthers, CancellationToken cancellationToken)
     {
-        (host.ApiServer.Found, IReadOnlyList<EtcdExternalEndpoint> rows) =
-            await ControlPlaneInspector.InspectApiServerAsync(Session, topology, cancellationToken);
+        IReadOnlyList<string>? before = _endpoints is null ? null : Found.Manifest?.Servers;
+        await host.ApiServer.InspectAsync(cancellationToken);
+        IReadOnlyList<string> servers = host.ApiServer.RequireManifest().Servers;
         await host.Client.ObserveAsync(cancellationToken, mustBeOurs: Endpoints is null);
-        if (!mayBeOthers && !ControlPlaneInspector.UsesMembers(rows))
+
+        // The probe of a removed member's address takes seconds, so it is not repeated.
+        if (Endpoints is null && before?.SequenceEqual(servers) != true)
         {
-            throw Refused(EtcdError.ApiServerUsesOtherEtcd, string.Join(", ", Found.Manifest!.Servers), topology);
+            _endpoints = await host.Endpoints.IdentifyAsync(topology, servers, cancellationToken);
+        }
+
+        if (!mayBeOthers && ApiServerEndpoint.UseOf(_endpoints ?? []) != EtcdUse.ThisCluster)
+        {
+            throw Refused(EtcdError.ApiServerUsesOtherEtcd, string.Join(", ", servers), topology);
         }
 
         if (!Found.IsKubeletRunning)
@@ -57,10 +67,8 @@ internal sealed class ApiServerUpdate(EtcdTopology topology, string stagingPath,
             throw Refused(EtcdError.ApiServerKubeletStopped);
         }
 
-        IReadOnlyList<string> endpoints = Endpoints ?? topology.ClientUrls();
-        bool isCurrent = Endpoints?.SequenceEqual(Found.Manifest!.Servers)
-            ?? rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok);
-        if (isCurrent)
+        IReadOnlyList<string> endpoints = Endpoints ?? ApiServerEndpoint.DesiredUrls(_endpoints!, topology);
+        if (endpoints.SequenceEqual(servers))
         {
             _desired = Found.Text;
         }
@@ -113,6 +121,12 @@ internal sealed class ApiServerUpdate(EtcdTopology topology, string stagingPath,
         else if (IsPlainRestart)
         {
             manifest = await host.ApiServer.RestartAsync(cancellationToken);
+        }
+
+        foreach (ApiServerEndpoint balancer in _endpoints?.Where(endpoint => endpoint.IsLoadBalancer) ?? [])
+        {
+            log.Warning($"{HostName}: the endpoint {balancer.Url} was kept, because it leads to {topology}. Make sure that this load "
+                + $"balancer forwards to {string.Join(", ", topology.ClientUrls())}.");
         }
 
         if (Found.Manifest!["etcd-servers-overrides"] is { } others)

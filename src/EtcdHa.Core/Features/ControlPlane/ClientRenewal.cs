@@ -1,5 +1,6 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -25,6 +26,9 @@ internal sealed class ClientRenewal(
     private bool _areFilesValid;
 
     public HostSession Session => session;
+
+    /// <summary>Finds the API server's endpoints, if all of them are load balancers. The host may then be unable to reach a member.</summary>
+    public required Func<CancellationToken, Task<IReadOnlyList<MemberUrl>>> FindLoadBalancersAsync { get; init; }
 
     private string Directory => topology.ControlPlaneCertificatesDirectory;
 
@@ -130,13 +134,19 @@ internal sealed class ClientRenewal(
         }
     }
 
-    /// <summary>Checks each member's health from the control plane host. The client certificate need not be installed there.</summary>
+    /// <summary>Checks each member or load balancer from the control plane host. The certificate need not be installed there.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        EtcdClientCredentials credentials = CredentialsOf(client);
+        EtcdTopology endpoints = topology;
+        if (await FindLoadBalancersAsync(cancellationToken) is [_, ..] balancers)
+        {
+            endpoints = topology with { ExtraArgs = [], Members =
+                [.. balancers.Select(url => new EtcdMember(url.Host, url.Host) { ClientPort = url.Port })] };
+        }
+
         IReadOnlyList<EtcdEndpointHealth> answers =
-            await fromThere.CheckAllAsync(topology, new EtcdAccess(credentials, AnswerTimeout), cancellationToken);
-        return [.. answers.Select(row => row with { StagingPath = stagingPath })];
+            await fromThere.CheckAllAsync(endpoints, new EtcdAccess(CredentialsOf(client), AnswerTimeout), cancellationToken);
+        return [.. answers.Select(row => row with { Topology = topology, StagingPath = stagingPath })];
     }
 
     /// <exception cref="EtcdClusterException"><c>ClientVerificationFailed</c>.</exception>

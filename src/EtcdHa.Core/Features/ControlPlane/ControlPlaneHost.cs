@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Checks;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.ControlPlane;
@@ -57,6 +58,10 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
     /// <param name="more">Further queries for the same round trip.</param>
     public async Task<ControlPlaneHost> InspectAsync(IReadOnlyList<HostQuery> more, CancellationToken cancellationToken)
         => With(await Session.QueryAsync([.. Queries, .. more], cancellationToken));
+
+    /// <inheritdoc cref="EtcdEndpoints.FindUseAsync"/>
+    public Task<(EtcdUse Use, ApiServerEndpoint[] Endpoints)> FindUseAsync(EtcdTopology topology, CancellationToken cancellationToken)
+        => Endpoints.FindUseAsync(topology, this, cancellationToken);
 
     /// <summary>Returns the inspected host, given the answer to <see cref="Queries"/>.</summary>
     public ControlPlaneHost With(HostAnswer answer)

@@ -26,6 +26,7 @@ internal sealed record InspectedHosts(
 internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clientMember = null) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<EtcdSshTarget, ControlPlaneHost> _open = [];
+    private readonly HashSet<string> _warned = [];
 
     /// <summary>Whether the sessions allow no change. The context then needs no <see cref="ClusterContext.Run"/>.</summary>
     public bool IsReadOnly { get; init; }
@@ -64,6 +65,7 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
             }
         }
 
+        WarnAboutEncryption(hosts);
         return new(hosts, failures);
 
         async Task<ControlPlaneHost> InspectOneAsync(EtcdSshTarget target)
@@ -71,10 +73,12 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
     }
 
     /// <summary>Inspects the nodes of stacked members, through the members' sessions.</summary>
-    public Task<ControlPlaneHost[]> InspectNodesAsync(
+    public async Task<ControlPlaneHost[]> InspectNodesAsync(
         IEnumerable<EtcdMember> members, IReadOnlyList<HostQuery> more, CancellationToken cancellationToken)
     {
-        return Task.WhenAll(members.Select(InspectOneAsync));
+        ControlPlaneHost[] nodes = await Task.WhenAll(members.Select(InspectOneAsync));
+        WarnAboutEncryption(nodes);
+        return nodes;
 
         async Task<ControlPlaneHost> InspectOneAsync(EtcdMember member)
         {
@@ -106,19 +110,35 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
         }
     }
 
+    private void WarnAboutEncryption(IEnumerable<ControlPlaneHost> hosts)
+    {
+        foreach (ControlPlaneHost host in hosts)
+        {
+            if (host.ApiServer.Found.Processes is [{ NewerEncryptionFile: { } file }, ..] && _warned.Add(host.Name))
+            {
+                context.Events.Warning($"{host}: {TerminalText.Line(file)} has changed since the API server started. If a key was removed "
+                    + "from it, a restart of the API server makes the objects with that key unreadable.");
+            }
+        }
+    }
+
     private ControlPlaneHost Create(EtcdSshTarget target, ResolvedSshTarget resolved, HostSession session)
     {
         EtcdTopology topology = context.Topology;
         SshAccess ssh = context.Ssh;
         EtcdMember? own = topology.Members.FirstOrDefault(member => context.Hosts.NameOf(member) == session.HostName);
         var probe = new HealthProbe(new EtcdHealthClient(), ssh.Route with { From = target });
+        var endpoints = new EtcdEndpoints(session, target, own, context.Etcd);
         return new(
-            new(topology, context.StagingPath, session, probe, context.Log, context.Clock),
+            new(topology, context.StagingPath, session, probe, context.Log, context.Clock)
+            {
+                FindLoadBalancersAsync = token => endpoints.FindLoadBalancersAsync(topology, token),
+            },
             new(session, token => ssh.Connector.ConnectAsync(resolved, token), context.Settings.HealthTimeout, context.Log, context.Clock),
             own ?? clientMember ?? topology.Members[0])
         {
             Target = target,
-            Endpoints = new(session, target, own, context.Etcd),
+            Endpoints = endpoints,
         };
     }
 }

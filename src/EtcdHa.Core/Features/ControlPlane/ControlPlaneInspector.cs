@@ -46,11 +46,6 @@ internal static class ControlPlaneInspector
         ]);
     }
 
-    /// <summary>Checks whether the API server's manifest lists at least one member of the topology as an etcd endpoint.</summary>
-    /// <param name="rows">The endpoints that <see cref="InspectApiServerAsync"/> returned.</param>
-    public static bool UsesMembers(IEnumerable<EtcdExternalEndpoint> rows) => rows.Any(
-        r => r is { Source: EtcdExternalSource.Manifest, State: not (EtcdExternalState.NotMember or EtcdExternalState.Missing) });
-
     /// <summary>Checks whether any of the endpoints, as resolved on the session's host, is the client port of a member.</summary>
     public static async Task<bool> UsesAnyAsync(
         HostSession session, EtcdTopology topology, IReadOnlyList<string> endpoints, CancellationToken cancellationToken)
@@ -74,26 +69,6 @@ internal static class ControlPlaneInspector
         return ExternalEndpoints.Compare(
             Row(topology, session.HostName, EtcdExternalSource.KubeadmConfig), servers,
             await AddressesAsync(session, topology, servers, cancellationToken));
-    }
-
-    /// <summary>
-    /// Checks whether kubeadm would configure an API server with stacked etcd, or with an endpoint that is not a member. A member that is
-    /// only missing from the endpoints does no harm.
-    /// </summary>
-    /// <param name="endpoints">The endpoints in kubeadm's ClusterConfiguration.</param>
-    /// <param name="working">Other URLs that are known to lead to the cluster, such as that of a load balancer.</param>
-    public static async Task<bool> IsOutdatedAsync(
-        HostSession session, EtcdTopology topology, IReadOnlyList<string> endpoints, IEnumerable<string> working,
-        CancellationToken cancellationToken)
-    {
-        string[] others = [.. endpoints.Except(working).Except(topology.ClientUrls()).Take(MostHosts.MaxAddresses)];
-        if (others.Length == 0)
-        {
-            return endpoints.Count == 0;
-        }
-
-        IReadOnlyList<EtcdExternalEndpoint> rows = await CompareAsync(session, topology, others, cancellationToken);
-        return rows.Any(row => row.State is not (EtcdExternalState.Ok or EtcdExternalState.Missing));
     }
 
     private static EtcdExternalEndpoint Row(EtcdTopology topology, string host, EtcdExternalSource source)

@@ -9,6 +9,61 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <param name="ownMember">The member on this host; null if it has none.</param>
 internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, EtcdMember? ownMember, IEtcdClusterClient etcd)
 {
+    /// <summary>
+    /// Finds the endpoints that lead to the cluster. A load balancer can be identified only while the cluster has a quorum.
+    /// </summary>
+    public async Task<ApiServerEndpoint[]> IdentifyAsync(
+        EtcdTopology topology, IEnumerable<string> urls, CancellationToken cancellationToken)
+        => (await SearchAsync(topology, urls, cancellationToken)).Endpoints;
+
+    /// <summary>Decides which etcd the API server of this host uses at its next start.</summary>
+    public async Task<(EtcdUse Use, ApiServerEndpoint[] Endpoints)> FindUseAsync(
+        EtcdTopology topology, ControlPlaneHost host, CancellationToken cancellationToken)
+    {
+        ApiServerFacts server = host.ApiServer.Found;
+        IReadOnlyList<string> urls = server.Manifest?.Servers ?? server.Servers;
+        if (urls.Count == 0)
+        {
+            // Nothing contradicts the topology, which lists the host.
+            return (EtcdUse.ThisCluster, []);
+        }
+
+        (ApiServerEndpoint[] endpoints, EtcdMember? running) = await SearchAsync(topology, urls, cancellationToken);
+        bool worksWithoutCluster = ApiServerEndpoint.UseOf(endpoints) == EtcdUse.Unknown
+            && await host.ApiServer.CanReadEtcdAsync(cancellationToken)
+            && !await HasLeaseAsync();
+        return (ApiServerEndpoint.UseOf(endpoints, worksWithoutCluster), endpoints);
+
+        async Task<bool> HasLeaseAsync() => running is not null
+            && (await etcd.CallAsync(topology, running, KubernetesUse.Read, cancellationToken)).Leases.Intersect(host.Addresses).Any();
+    }
+
+    /// <summary>
+    /// Checks whether kubeadm would configure an API server with stacked etcd, or with an endpoint that does not lead to the cluster. A
+    /// member that is only missing from the endpoints does no harm.
+    /// </summary>
+    /// <param name="urls">The endpoints in kubeadm's ClusterConfiguration.</param>
+    /// <param name="known">Endpoints that have been identified already.</param>
+    public async Task<bool> AreOutdatedAsync(
+        EtcdTopology topology, IReadOnlyList<string> urls, IEnumerable<ApiServerEndpoint> known, CancellationToken cancellationToken)
+    {
+        IEnumerable<string> others = urls.Except(known.Where(one => one.IsOfCluster == true).Select(one => one.Url));
+        return urls.Count == 0 || (await IdentifyAsync(topology, others, cancellationToken)).Any(one => one.IsOfCluster != true);
+    }
+
+    /// <summary>Returns the endpoints of the host's API server if all of them are load balancers for the cluster; otherwise none.</summary>
+    public async Task<IReadOnlyList<MemberUrl>> FindLoadBalancersAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> urls = (await session.QueryAsync(ApiServerFacts.Query, cancellationToken)).Manifest?.Servers ?? [];
+        if (urls.Intersect(topology.ClientUrls()).Any())
+        {
+            return [];
+        }
+
+        ApiServerEndpoint[] endpoints = await IdentifyAsync(topology, urls, cancellationToken);
+        return endpoints.All(endpoint => endpoint.IsLoadBalancer) ? [.. urls.Select(MemberUrl.Parse).OfType<MemberUrl>()] : [];
+    }
+
     /// <summary>Finds the endpoints that are the client URLs of members. Connects to none.</summary>
     public async Task<ApiServerEndpoint[]> ResolveAsync(
         EtcdTopology topology, IEnumerable<string> endpoints, CancellationToken cancellationToken)
@@ -44,9 +99,47 @@ internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, E
         EtcdEndpointHealth row = await etcd.CheckFromAsync(topology, target, url, cancellationToken);
         return row switch
         {
+            // A removed member that has not learned of its removal still has the cluster's ID.
+            { HasQuorum: false } when endpoint.Member is null && clusterIds.Contains(row.ClusterId) => endpoint with { Error = row.Error },
             { ClusterId: { } id } => endpoint with { IsOfCluster = clusterIds.Contains(id) },
             { Healthy: true } or { IsRouteBlocked: true } => endpoint,
             _ => endpoint with { Error = row.Error },
         };
+    }
+
+    // The members are asked for their cluster ID, because a restore changes it.
+    private async Task<(ApiServerEndpoint[] Endpoints, EtcdMember? Running)> SearchAsync(
+        EtcdTopology topology, IEnumerable<string> urls, CancellationToken cancellationToken)
+    {
+        ApiServerEndpoint[] endpoints = await ResolveAsync(topology, urls, cancellationToken);
+        if (endpoints.All(endpoint => endpoint.Member is not null))
+        {
+            return (endpoints, null);
+        }
+
+        EtcdEndpointHealth[] running = await FindRunningMembersAsync(topology, cancellationToken);
+        if (running.Length == 0)
+        {
+            return (endpoints, null);
+        }
+
+        string?[] ids = [.. running.Select(row => row.ClusterId)];
+        return (await Task.WhenAll(endpoints.Select(ProbeUnknownAsync)), running[0].Member);
+
+        async Task<ApiServerEndpoint> ProbeUnknownAsync(ApiServerEndpoint endpoint)
+            => endpoint.Member is null ? await ProbeAsync(topology, endpoint, ids, cancellationToken) : endpoint;
+    }
+
+    private async Task<EtcdEndpointHealth[]> FindRunningMembersAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return [.. (await etcd.CheckAsync(topology, cancellationToken)).Where(row => row is { HasQuorum: true, ClusterId: not null })];
+        }
+        catch (EtcdCertificateException)
+        {
+            // A restore on new hosts has no client certificate before it has issued one.
+            return [];
+        }
     }
 }

@@ -82,7 +82,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
             return null;
         }
 
-        var kubeadm = new KubeadmConfigUpdate(Topology, Context.StagingPath, host.Session, config);
+        var kubeadm = new KubeadmConfigUpdate(Topology, Context.StagingPath, host, config);
         await kubeadm.ObserveAsync(cancellationToken);
         return kubeadm;
     }

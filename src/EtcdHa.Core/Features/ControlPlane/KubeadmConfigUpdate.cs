@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Host;
@@ -5,30 +6,28 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Sets the etcd endpoints in kubeadm's ClusterConfiguration to the client URLs of the topology's members. kubeadm generates the API
+/// Sets the etcd endpoints in kubeadm's ClusterConfiguration to the client URLs of the topology's members, unless they are a load
+/// balancer's. kubeadm generates the API
 /// server's manifest from this configuration when a control plane node joins or is upgraded.
 /// </summary>
-/// <param name="session">A session to a control plane host that allows changes.</param>
-internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingPath, HostSession session, KubeadmConfigMap found)
+internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingPath, ControlPlaneHost host, KubeadmConfigMap found)
 {
-    private IReadOnlyList<string> _old = [];
     private string? _desired;
 
-    /// <summary>Whether the etcd endpoints in kubeadm's ClusterConfiguration differ from the members' client URLs.</summary>
+    /// <summary>Whether the etcd endpoints in kubeadm's ClusterConfiguration must change.</summary>
     public bool IsDue => _desired != found.Text;
 
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdExternalEndpoint> rows =
-            await ControlPlaneInspector.InspectKubeadmConfigAsync(session, topology, found.Text, KubeadmConfigMap.Name, cancellationToken);
-        _old = found.Endpoints;
-        if (rows.All(r => r.State == EtcdExternalState.Ok))
+        ApiServerEndpoint[] endpoints = await host.Endpoints.IdentifyAsync(topology, found.Endpoints, cancellationToken);
+        IReadOnlyList<string> urls = ApiServerEndpoint.DesiredUrls(endpoints, topology);
+        if (urls.SequenceEqual(found.Endpoints))
         {
             _desired = found.Text;
         }
-        else if ((await session.QueryAsync(ApiServerFacts.Query, cancellationToken)).Manifest is { } manifest)
+        else if (host.ApiServer.Found.Manifest is { } manifest)
         {
-            _desired = found.WithEndpoints(topology.ClientUrls(), manifest);
+            _desired = found.WithEndpoints(urls, manifest);
         }
     }
 
@@ -45,24 +44,24 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
         {
             Topology = topology,
             StagingPath = stagingPath,
-            HostName = session.HostName,
+            HostName = host.Session.HostName,
             Source = EtcdExternalSource.KubeadmConfig,
-            OldEndpoints = _old,
+            OldEndpoints = found.Endpoints,
             Endpoints = ObservedExternalEtcd.Read(_desired!, KubeadmConfigMap.Name).Endpoints,
             Status = IsDue ? EtcdChange.Updated : EtcdChange.Unchanged,
             Steps = [],
-            Duration = session.Elapsed,
+            Duration = host.Session.Elapsed,
         };
     }
 
     private async Task<bool> TryWriteAsync(CancellationToken cancellationToken)
     {
-        if (_desired is null || !await found.WriteAsync(session, _desired, cancellationToken))
+        if (_desired is null || !await found.WriteAsync(host.Session, _desired, cancellationToken))
         {
             return false;
         }
 
-        KubeadmConfigMap? written = await session.QueryAsync(KubeadmConfigMap.Query, cancellationToken);
+        KubeadmConfigMap? written = await host.Session.QueryAsync(KubeadmConfigMap.Query, cancellationToken);
         return written?.Text == _desired;
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Documents.StaticPods;
@@ -117,10 +118,10 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
 
     private async Task<Server> ObserveAsync(ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        (ApiServerFacts found, IReadOnlyList<EtcdExternalEndpoint> rows) =
-            await ControlPlaneInspector.InspectApiServerAsync(host.Session, Combined, cancellationToken);
-        IReadOnlyList<string> current = found.Manifest!.Servers;
-        if (!ControlPlaneInspector.UsesMembers(rows))
+        ApiServerManifest manifest = host.ApiServer.RequireManifest();
+        IReadOnlyList<string> current = manifest.Servers;
+        (EtcdUse use, ApiServerEndpoint[] found) = await host.FindUseAsync(Combined, cancellationToken);
+        if (use != EtcdUse.ThisCluster)
         {
             throw new EtcdHostException(EtcdError.ApiServerUsesOtherEtcd, host.Name, string.Join(", ", current), Combined)
             {
@@ -128,8 +129,17 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
             };
         }
 
+        if (!_isUndo && Array.Find(found, endpoint => endpoint.IsLoadBalancer) is { } balancer)
+        {
+            throw MigrationErrors.Refused(
+                Combined, $"the API server on {host.Name} uses the load balancer {balancer.Url}, which EtcdHa does not change or replace",
+                "Replace that URL with the members' URLs in --etcd-servers and in kubeadm's configuration. To keep the load balancer "
+                    + "instead, specify the API servers' addresses with -KnownClient, and point the load balancer at the new members when "
+                    + "the command reports it as a client.");
+        }
+
         // An override has the form group/resource#url;url.
-        string[] overrides = [.. (found.Manifest["etcd-servers-overrides"] ?? "").Split(',').SelectMany(o => o.Split('#', ';').Skip(1))];
+        string[] overrides = [.. (manifest["etcd-servers-overrides"] ?? "").Split(',').SelectMany(o => o.Split('#', ';').Skip(1))];
         EtcdTopology old = _topologies.With(_topologies.Old);
         if (!_isUndo && await ControlPlaneInspector.UsesAnyAsync(host.Session, old, overrides, cancellationToken))
         {
@@ -159,7 +169,7 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
             Endpoints = endpoints,
         };
         await update.ObserveAsync(mayBeOthers: true, cancellationToken);
-        return new(update, host, found.Manifest, isSwitched);
+        return new(update, host, manifest, isSwitched);
     }
 
     private Task RequireClientPortsAsync(CancellationToken cancellationToken) => Task.WhenAll(_servers.Select(

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
@@ -29,13 +30,13 @@ internal sealed record ControllerHosts(IReadOnlyList<ControlPlaneHost> Usable, I
         List<SuspectHost> unusable = [.. found.Failures.Select(one => new SuspectHost([one.Target.HostName], one.Error.Message))];
         foreach (ControlPlaneHost host in found.Hosts)
         {
-            if (await IsOwnAsync(context, host.ApiServer, cancellationToken))
+            if (await FindObstacleAsync(context, host, cancellationToken) is { } obstacle)
             {
-                usable.Add(host);
+                unusable.Add(new([host.Target.HostName], obstacle));
             }
             else
             {
-                unusable.Add(new([host.Target.HostName], $"{host}: the API server uses no member of {context.Topology}."));
+                usable.Add(host);
             }
         }
 
@@ -44,14 +45,17 @@ internal sealed record ControllerHosts(IReadOnlyList<ControlPlaneHost> Usable, I
 
     private static bool IsStopped(ControlPlaneHost host) => host.Stopped.Contains(Group);
 
-    private static async Task<bool> IsOwnAsync(ClusterContext context, ApiServerHost server, CancellationToken cancellationToken)
+    private static async Task<string?> FindObstacleAsync(ClusterContext context, ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        if (context.Hosts.Guard?.RefusalOf(server.HostName) is not null)
+        try
         {
-            return false;
+            bool isOwn = context.Hosts.Guard?.RefusalOf(host.Name) is null
+                && (await host.FindUseAsync(context.Topology, cancellationToken)).Use == EtcdUse.ThisCluster;
+            return isOwn ? null : $"{host}: no endpoint of the API server is known to lead to {context.Topology}.";
         }
-
-        return server.Found.Manifest is not { } manifest
-            || await ControlPlaneInspector.UsesAnyAsync(server.Session, context.Topology, manifest.Servers, cancellationToken);
+        catch (EtcdHaException e)
+        {
+            return e.Message;
+        }
     }
 }

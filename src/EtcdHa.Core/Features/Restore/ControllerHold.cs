@@ -110,9 +110,8 @@ internal sealed class ControllerHold(ClusterContext context, RestoreRequest requ
         _addresses.UnionWith(host.Answer.Of(AddressCheck.Addresses).Select(address => address.ToString()));
         _addresses.Add(host.ApiServer.Found.Manifest?["advertise-address"] ?? host.Name);
 
-        // Endpoints that are not members can be a load balancer for this cluster, or another cluster that must not be changed.
         string? obstacle = isOwn || pods.Running.Count == 0 ? pods.Obstacle
-            : $"its API server uses no member. If it belongs to this cluster, move the manifests of {Pods} to {Pods.Folder}";
+            : $"its API server is not known to use this cluster. If it does, move the manifests of {Pods} to {Pods.Folder}";
         if (obstacle is not null)
         {
             _obstacles.Add($"{host}: {obstacle}.");

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Managers;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
@@ -14,10 +15,15 @@ namespace EtcdHa.Core.Features.Restore;
 /// gets new endpoints or certificates if the restore has made its own useless. A problem with an API server never stops a restore that has
 /// begun. Such problems are reported after the restore.
 /// </summary>
+/// <remarks>
+/// A load balancer cannot be identified while etcd is down. Until the restored cluster answers at such an endpoint, only the controllers on
+/// its host are stopped.
+/// </remarks>
 /// <param name="context">The restored cluster.</param>
 internal sealed class RestoreApiServers(ClusterContext context)
 {
-    private static readonly TimeSpan KubectlTimeout = TimeSpan.FromSeconds(30);
+    // A load balancer needs a few health checks to notice that its servers are back.
+    private static readonly TimeSpan LoadBalancerTimeout = TimeSpan.FromSeconds(30);
 
     private readonly List<Server> _servers = [];
     private readonly List<string> _restarted = [];
@@ -35,7 +41,13 @@ internal sealed class RestoreApiServers(ClusterContext context)
     /// <summary>Whether the operator has moved the cluster, so that an API server with only old endpoints belongs to it too.</summary>
     public bool FollowsAddresses { get; init; }
 
-    /// <summary>The hosts whose API servers use no member, and which the restore therefore leaves alone.</summary>
+    /// <summary>
+    /// Whether the data is from other hosts. A topology that the operator has edited for a drill may still list the production control
+    /// plane.
+    /// </summary>
+    public bool MayBeDrill { get; init; }
+
+    /// <summary>The hosts whose controllers may be those of another cluster, and must keep running.</summary>
     public HashSet<string> OfOtherClusters { get; } = [];
 
     /// <summary>The other components on the hosts of these API servers.</summary>
@@ -104,7 +116,7 @@ internal sealed class RestoreApiServers(ClusterContext context)
     /// <exception cref="EtcdClusterException"><c>RestoreOriginalRunning</c>.</exception>
     public async Task RequireOriginalGoneAsync(CancellationToken cancellationToken)
     {
-        foreach (Server server in _servers.Where(s => !s.UsesMembers))
+        foreach (Server server in _servers.Where(s => s.HasOnlyOldEndpoints))
         {
             if (await server.IsReadyAsync(cancellationToken) == true)
             {
@@ -227,6 +239,9 @@ internal sealed class RestoreApiServers(ClusterContext context)
     /// <summary>Restarts the API servers one at a time. Failed restarts are reported through <see cref="Failure()"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
+        await Task.WhenAll(_servers.Where(server => !server.IsIdentified).Select(server => IdentifyAsync(server, cancellationToken)));
+        _servers.RemoveAll(server => !server.IsIdentified);
+
         // Restart even if no other API server is ready. A cache with data from before the restore is worse than a short outage.
         _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
 
@@ -248,9 +263,10 @@ internal sealed class RestoreApiServers(ClusterContext context)
 
             if (server.NeedsEndpoints)
             {
+                (_, ApiServerEndpoint[] endpoints) = await host.FindUseAsync(Present, cancellationToken);
                 var update = new ApiServerUpdate(Present, context.StagingPath, host, context.Log)
                 {
-                    Endpoints = Present.ClientUrls(),
+                    Endpoints = ApiServerEndpoint.DesiredUrls(endpoints, Present),
                     AlwaysRestarts = true,
                 };
                 await update.ObserveAsync(mayBeOthers: true, cancellationToken);
@@ -265,42 +281,77 @@ internal sealed class RestoreApiServers(ClusterContext context)
         }
     }
 
-    private EtcdPhaseChange[] On(Func<Server, bool> isAffected, string action)
-        => Change.OnHosts(Restartable.Where(isAffected).Select(server => server.HostName), action);
+    private IEnumerable<EtcdPhaseChange> On(Func<Server, bool> isAffected, string action) =>
+        from server in Restartable.Where(isAffected)
+        select new EtcdPhaseChange(server.HostName, server.IsIdentified ? action : $"if it uses the restored cluster: {action}");
 
     private async Task InspectAsync(ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        var server = new Server(host, UsesMembers: true, NeedsEndpoints: false, NeedsFiles: false);
-        if (host.ApiServer.Found.Manifest is { } manifest)
+        if (!host.ApiServer.Exists)
         {
-            IReadOnlyList<EtcdExternalEndpoint> rows =
-                (await ControlPlaneInspector.InspectApiServerAsync(host.Session, Topology, cancellationToken)).Rows;
-            bool usesMembers = ControlPlaneInspector.UsesMembers(rows);
-            bool hasOldEndpoints = rows.Any(row => row is { Source: EtcdExternalSource.Manifest, State: EtcdExternalState.NotMember }
-                && OldEndpoints.Contains(row.Endpoint));
-
-            // A topology that the operator has edited for a drill may still list the production control plane. Its API servers use none of
-            // the restored members, and must not be changed.
-            if (!usesMembers && !(FollowsAddresses && hasOldEndpoints))
-            {
-                context.Events.Warn(
-                    $"The API server on {host.Name} will not be restarted, because it uses no member of {Topology}: "
-                        + $"{string.Join(", ", manifest.Servers)}.",
-                    FollowUps.RedirectApiServers);
-                OfOtherClusters.Add(host.Name);
-                return;
-            }
-
-            server = new(host, usesMembers, hasOldEndpoints, await TrustsOtherCaAsync(host.Session, cancellationToken));
+            return;
         }
 
-        if (host.ApiServer.Exists)
+        (EtcdUse use, ApiServerEndpoint[] endpoints) = await host.FindUseAsync(Topology, cancellationToken);
+        bool hasOldEndpoints = endpoints.Any(endpoint => endpoint.IsOfCluster != true && OldEndpoints.Contains(endpoint.Url));
+        bool isIdentified = use == EtcdUse.ThisCluster || (FollowsAddresses && hasOldEndpoints);
+        if (!isIdentified && (use == EtcdUse.OtherCluster || (MayBeDrill && hasOldEndpoints)))
         {
-            _servers.Add(server);
+            context.Events.Warn(
+                $"The API server on {host} will not be restarted, because it does not use {Topology}: {UrlsOf(endpoints)}.",
+                FollowUps.RedirectApiServers);
+            OfOtherClusters.Add(host.Name);
+            return;
+        }
+
+        bool needsFiles = host.ApiServer.Found.Manifest is not null && await TrustsOtherCaAsync(host.Session, cancellationToken);
+        _servers.Add(new(host, isIdentified && hasOldEndpoints, needsFiles)
+        {
+            IsIdentified = isIdentified,
+            HasOnlyOldEndpoints = isIdentified && use != EtcdUse.ThisCluster,
+        });
+        if (isIdentified || !MayBeDrill)
+        {
             Controllers.Add(host);
-            host.ApiServer.RequireRestartable();
+        }
+        else
+        {
+            OfOtherClusters.Add(host.Name);
+        }
+
+        host.ApiServer.RequireRestartable();
+    }
+
+    private async Task IdentifyAsync(Server server, CancellationToken cancellationToken)
+    {
+        string why;
+        try
+        {
+            ApiServerEndpoint[] endpoints = await context.StartPoll(LoadBalancerTimeout).UntilAsync(
+                () => server.Host.Endpoints.IdentifyAsync(Present, server.Host.ApiServer.Found.Servers, cancellationToken),
+                found => ApiServerEndpoint.UseOf(found) != EtcdUse.Unknown || found.All(endpoint => endpoint.Error is null),
+                cancellationToken);
+            EtcdUse use = ApiServerEndpoint.UseOf(endpoints);
+            server.IsIdentified = use == EtcdUse.ThisCluster;
+            string? error = endpoints.Select(endpoint => endpoint.Error).FirstOrDefault(text => text is not null);
+            why = use == EtcdUse.OtherCluster ? "Another etcd answers there." : $"{error ?? "The host forbids SSH tunnels"}.";
+        }
+        catch (EtcdHaException e)
+        {
+            why = e.Message;
+        }
+
+        if (!server.IsIdentified)
+        {
+            context.Events.Warning(
+                $"The API server on {server.HostName} was not restarted, because it was not verified that "
+                + $"{string.Join(", ", server.Host.ApiServer.Found.Servers)} leads to the restored cluster. {why} If that is a load "
+                + $"balancer for {Topology}, it must forward to {string.Join(", ", Present.ClientUrls())}. For the next step, run:"
+                + CommandText.Status(Topology, context.StagingPath));
         }
     }
+
+    private static string UrlsOf(IEnumerable<ApiServerEndpoint> endpoints) => string.Join(", ", endpoints.Select(one => one.Url));
 
     private async Task<bool> TrustsOtherCaAsync(HostSession session, CancellationToken cancellationToken)
     {
@@ -319,15 +370,19 @@ internal sealed class RestoreApiServers(ClusterContext context)
         try
         {
             // kubectl connects through the load balancer, which may still send requests to an API server that has just restarted.
-            KubeadmConfigMap? found = await context.StartPoll(server.HasAdminConfig ? KubectlTimeout : TimeSpan.Zero).UntilAsync(
+            KubeadmConfigMap? found = await context.StartPoll(server.HasAdminConfig ? LoadBalancerTimeout : TimeSpan.Zero).UntilAsync(
                 () => session.QueryAsync(KubeadmConfigMap.Query, cancellationToken), config => config is not null, cancellationToken);
             if (found is not null)
             {
-                var update = new KubeadmConfigUpdate(Present, context.StagingPath, session, found);
+                if (!server.NeedsEndpoints
+                    && !await server.Host.Endpoints.AreOutdatedAsync(Topology, found.Endpoints, [], cancellationToken))
+                {
+                    return;
+                }
+
+                var update = new KubeadmConfigUpdate(Present, context.StagingPath, server.Host, found);
                 await update.ObserveAsync(cancellationToken);
-                bool isDue = server.NeedsEndpoints
-                    || await ControlPlaneInspector.IsOutdatedAsync(session, Topology, found.Endpoints, [], cancellationToken);
-                if (!isDue || await update.RunAsync(cancellationToken) is not null)
+                if (await update.RunAsync(cancellationToken) is not null)
                 {
                     return;
                 }
@@ -343,8 +398,13 @@ internal sealed class RestoreApiServers(ClusterContext context)
             FollowUps.UpdateApiServers);
     }
 
-    private sealed record Server(ControlPlaneHost Host, bool UsesMembers, bool NeedsEndpoints, bool NeedsFiles) : IApiServer
+    private sealed record Server(ControlPlaneHost Host, bool NeedsEndpoints, bool NeedsFiles) : IApiServer
     {
+        /// <summary>Whether the API server is known to belong to the cluster. Otherwise nothing of it may be changed.</summary>
+        public bool IsIdentified { get; set; }
+
+        public bool HasOnlyOldEndpoints { get; init; }
+
         public bool HasAdminConfig => Host is { HasAdminConfig: true, ApiServer.Found.Manifest: not null };
 
         public string HostName => Host.Name;

@@ -206,6 +206,14 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         RestoreState state = await Restore.ObserveAsync(cancellationToken);
         EtcdTopology original = request.Original ?? Context.Topology;
         _controlPlane ??= new(Context.With(state.Desired with { Members = state.Members }));
+        IReadOnlyList<EtcdSnapshotMember> saved = state.Source.Content?.Members ?? [];
+        bool followsAddresses = request is { Original: not null, IsCopy: false };
+        bool isFromOtherHosts = saved.Count > 0 && !saved.SelectMany(member => member.PeerUrls)
+            .Intersect(state.Desired.Members.Select(member => member.PeerUrl(state.Desired))).Any();
+
+        // A client URL that several members advertise is that of a load balancer.
+        IEnumerable<string> savedUrls = saved.SelectMany(member => member.ClientUrls).GroupBy(url => url)
+            .Where(same => same.Count() == 1).Select(same => same.Key);
         ApiServers = new(Context.With(state.Desired))
         {
             Ca = state.Ca.Certificate,
@@ -214,9 +222,10 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             [
                 .. original.ClientUrls(),
                 .. original.ManagedBy == EtcdManager.Kubeadm ? [$"https://127.0.0.1:{original.ClientPort}"] : Array.Empty<string>(),
-                .. state.Source.Content?.Members.SelectMany(member => member.ClientUrls) ?? [],
+                .. savedUrls,
             ],
-            FollowsAddresses = request is { Original: not null, IsCopy: false },
+            FollowsAddresses = followsAddresses,
+            MayBeDrill = request.IsCopy || (isFromOtherHosts && !followsAddresses),
         };
         InspectedHosts listed = await _controlPlane.InspectAsync(
             state.Desired.WithoutStackedNodes(), [StoppedControlPlane.ForExternalRestore.Query], cancellationToken);

@@ -136,8 +136,7 @@ internal sealed class ApiServerProbe(
         }
 
         IReadOnlyList<string> urls = ObservedExternalEtcd.Read(text, KubeadmConfigMap.Name).Endpoints;
-        IEnumerable<string> working = answers.Endpoints.Where(endpoint => endpoint.IsOfCluster == true).Select(endpoint => endpoint.Url);
-        return await ControlPlaneInspector.IsOutdatedAsync(_session, Topology, urls, working, cancellationToken) ? urls : null;
+        return await opened.Endpoints.AreOutdatedAsync(Topology, urls, answers.Endpoints, cancellationToken) ? urls : null;
     }
 
     private async Task<ApiServerAnswers> WithEvidenceAsync(ApiServerAnswers answers, CancellationToken cancellationToken)

@@ -23,8 +23,9 @@ namespace EtcdHa.Commands;
 /// server's manifest.</para>
 /// <para>Finally, the cmdlet updates the kubeadm-config ConfigMap by running kubectl on one of the control plane hosts. If the ConfigMap
 /// cannot be updated, a warning shows what you must change in it.</para>
-/// <para>An API server that uses none of this cluster's etcd members belongs to another Kubernetes cluster. The cmdlet changes such an API
-/// server only if you specify -AllowOtherCluster.</para>
+/// <para>An endpoint that leads to this cluster although it is not a member, such as a load balancer, is kept. If none of an API server's
+/// endpoints leads to this cluster, the API server may belong to another Kubernetes cluster. The cmdlet changes such an API server only if
+/// you specify -AllowOtherCluster.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdExternalConfigUpdate for each host and for the
 /// ConfigMap. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>
@@ -59,8 +60,8 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(240);
 
     /// <summary>
-    /// Also updates an API server whose current etcd endpoints include none of this cluster's members. By default, such an API server is
-    /// refused, because it uses another etcd cluster.
+    /// Also updates an API server none of whose etcd endpoints leads to this cluster. By default, such an API server is refused, because
+    /// it may use another etcd cluster.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowOtherCluster { get; set; }

@@ -5,6 +5,7 @@ using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Documents.StaticPods;
+using EtcdHa.Core.Tests.Features.ControlPlane;
 using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
@@ -29,8 +30,9 @@ public sealed class RestoredKubernetesTests
     {
         await using TestHost host = await ControlPlaneAsync(Stacked);
         EtcdTopology topology = Make.Topology();
+        ControlPlaneHost inspected = await TestControlPlane.InspectAsync(host, new());
         var update = new KubeadmConfigUpdate(
-            topology, "/staging", host.Session, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!);
+            topology, "/staging", inspected, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!);
         Assert.True(await IsOutdatedAsync());
 
         await update.ObserveAsync(Token);
@@ -43,8 +45,8 @@ public sealed class RestoredKubernetesTests
         Assert.Contains("certFile: /etc/kubernetes/pki/apiserver-etcd-client.crt", text, StringComparison.Ordinal);
         Assert.DoesNotContain("local", text, StringComparison.Ordinal);
 
-        async Task<bool> IsOutdatedAsync() => await ControlPlaneInspector.IsOutdatedAsync(
-            host.Session, topology, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!.Endpoints, [], Token);
+        async Task<bool> IsOutdatedAsync() => await inspected.Endpoints.AreOutdatedAsync(
+            topology, (await host.Session.QueryAsync(KubeadmConfigMap.Query, Token))!.Endpoints, [], Token);
     }
 
     [Theory]
