@@ -137,8 +137,7 @@ internal static class EffectRule
         }
 
         return step.Discarding(
-            $"the newer writes in {newer.Path} on {newer.Host} (revision {newer.Revision}), which stay on disk. To keep them, restore "
-                + "that copy instead",
+            $"any newer writes in {newer}, which stay on disk",
             Questions.DirectoryIsUnwanted.About(newer.Path));
     }
 

@@ -110,6 +110,7 @@ internal static class Questions
         new(Answer.EarlierDataIsWanted, "you need the data on {0}, which the running cluster does not list");
     public static readonly Question OtherDirectoryIsCorrect =
         new(Answer.EarlierDataIsWanted, "{0} has the data that you need, and the present data is wrong");
+    public static readonly Question StoredDataIsWrong = new(Answer.EarlierDataIsWanted, "the members' present data is wrong");
     public static readonly Question DataWasLost = new(Answer.EarlierDataIsWanted, "objects are missing that nobody has deleted");
     public static readonly Question LostHostsAreCorrect = new(Answer.EarlierDataIsWanted, "the cluster on {0} has the correct data");
     public static readonly Question PresentDataIsWrong =

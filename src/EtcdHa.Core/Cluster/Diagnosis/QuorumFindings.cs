@@ -268,8 +268,19 @@ internal static class QuorumFindings
             .. start,
             .. start.Any(step => step.Helps) ? [] : (Proposal[])[Investigate(facts, intact), .. EndHanging(facts, intact)],
             .. reconnect,
-            .. RestoreAdvice.Of(facts).Select(step => step.If(Questions.QuorumCannotReturn)),
+            .. RestoreAdvice.Of(facts).Select(step => AsAlternativeToStart(facts, step)),
         ];
+    }
+
+    // Beside a directory with newer data, the members' own data may be the wrong choice.
+    private static Proposal AsAlternativeToStart(ClusterFacts facts, Proposal step)
+    {
+        if (facts.DirectoryAhead is null || step.Request is RestoreRequest { Survivor: not null })
+        {
+            return step.If(Questions.QuorumCannotReturn);
+        }
+
+        return step.Kind == EtcdActionKind.FetchCopy ? step : step.If(Questions.StoredDataIsWrong);
     }
 
     // Data that was not inspected is lost only if the operator says so.

@@ -19,7 +19,7 @@ internal static class RestoreAdvice
             steps.Insert(facts.Topology.ManagedBy == EtcdManager.EtcdHa ? 0 : steps.Count, OnNewHosts(facts));
         }
 
-        bool isLastResort = RestoreRule.HasIntactMajority(facts) && !facts.AwaitsUnlistedVoters
+        bool isLastResort = RestoreRule.HasIntactMajority(facts) && !facts.AwaitsUnlistedVoters && facts.DirectoryAhead is null
             && facts.OwnHosts.Count(host => host.VerifiedOwn(facts.Topology)?.Damage is null) >= facts.Majority;
         return steps.Select(facts.Commands.IfHostsAreGone).Prepend(PutManifestsBack(facts)).Where(step => step.Helps)
             .Select(step => isLastResort && step.Kind == EtcdActionKind.Restore ? step.If(Questions.QuorumCannotReturn) : step);

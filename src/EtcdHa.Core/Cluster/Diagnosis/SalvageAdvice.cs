@@ -11,7 +11,9 @@ internal static class SalvageAdvice
     /// <summary>Returns null if a damaged or salvaged copy may have data that no better copy has.</summary>
     public static string? WhyNotNeeded(ClusterFacts facts, DataCopy copy)
     {
-        if (facts.HasQuorum ? !facts.NeedsRollback && !facts.IsBehindCache : IntactMembers(facts) >= facts.Majority)
+        bool servesItsData = facts is { HasQuorum: true, NeedsRollback: false, IsBehindCache: false };
+        bool canStartWithItsData = facts is { HasQuorum: false, DirectoryAhead: null } && IntactMembers(facts) >= facts.Majority;
+        if (servesItsData || canStartWithItsData)
         {
             return "a quorum has the cluster's data";
         }

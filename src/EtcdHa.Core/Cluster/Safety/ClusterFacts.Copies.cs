@@ -49,7 +49,7 @@ internal sealed partial record ClusterFacts
                 return null;
             }
 
-            return CopyAbove(revision) is { Kind: EtcdDataCopyKind.Directory, IsReadable: true } copy ? copy : null;
+            return CopyAbove(revision) is { Kind: EtcdDataCopyKind.Directory } copy ? copy : null;
         }
     }
 

@@ -21,6 +21,10 @@ internal static class SalvageCases
         ["salvage: the data was moved aside"] = () => Damaged(Stacked(Up with { Trouble = Trouble.StartedEmpty }), path: Aside)
             .WithHosts(host => host with { OtherDatabases = [new(Aside) { WasRead = true }] }) with
         { Snapshots = [] },
+        ["salvage: the data was moved aside, and the emptied member was stopped"] = ()
+            => Damaged(Stacked(Up with { Pod = Pod.Stopped }), path: Aside)
+                .WithHosts(host => host with { OtherDatabases = [new(Aside) { WasRead = true }], Records = [], HasUidKey = null }) with
+            { Snapshots = [] },
         ["salvage: the folder has the salvage of an earlier outage"] = () => Salvaged(Damaged(Panicking), revision: 40),
         ["no salvage: it is done"] = () => Salvaged(Damaged(Panicking), revision: 900),
         ["no salvage: the backup is as new"] = () => Damaged(Panicking, revision: Panicking.Snapshots[0].Revision.Revision),

@@ -55,7 +55,8 @@ public sealed class DamagedDatabaseTests
             """,
             timeoutSec: 240);
 
-        new KubernetesOperator(lab.Folder, _node) { Answers = Answers | EarlierDataIsWanted | SnapshotIsOfThisCluster }.Rescue();
+        const EtcdActionCondition OldDataIsWanted = EarlierDataIsWanted | IntactCopyIsTooOld | SnapshotIsOfThisCluster;
+        new KubernetesOperator(lab.Folder, _node) { Answers = Answers | OldDataIsWanted }.Rescue();
 
         _node.Kubectl("get configmap kept");
     }
