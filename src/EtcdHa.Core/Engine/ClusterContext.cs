@@ -120,7 +120,8 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// </summary>
     public Task RollAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,
-        CancellationToken cancellationToken, bool areCutOff = false, EtcdQuorumAction step = EtcdQuorumAction.Restart)
+        CancellationToken cancellationToken, bool areCutOff = false, EtcdQuorumAction step = EtcdQuorumAction.Restart,
+        bool leavesHealthy = false)
     {
         foreach (EtcdMember member in members)
         {
@@ -130,7 +131,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         return quorumGuard.RollAsync(
             members, DisruptAsync, Events.HostFailed,
             Events.ReportSkipped,
-            cancellationToken, areCutOff, step);
+            cancellationToken, areCutOff, step, leavesHealthy);
 
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {

@@ -101,15 +101,16 @@ internal sealed class QuorumGuard(
     /// <param name="skipped">Receives each skipped member, and the member that failed.</param>
     /// <param name="areCutOff">Whether the members are known to reject all connections. A member that cannot be queried then counts as
     /// unhealthy.</param>
+    /// <param name="leavesHealthy">Whether a member that has become healthy by itself needs no change.</param>
     /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
         Action<EtcdMember, EtcdMember> skipped, CancellationToken cancellationToken, bool areCutOff = false,
-        EtcdQuorumAction step = EtcdQuorumAction.Restart)
+        EtcdQuorumAction step = EtcdQuorumAction.Restart, bool leavesHealthy = false)
     {
         await LockAsync(members, cancellationToken);
         ClusterView view = await SettleAsync(members, cancellationToken);
-        List<EtcdMember> left = [.. members];
+        List<EtcdMember> left = [.. members.Where(member => !leavesHealthy || !view.IsHealthy(member))];
         ParallelRestarts? parallel = null;
         if (IsLost(view) || (areCutOff && view.Quorum.Serving == 0))
         {

@@ -42,10 +42,11 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
 
     private async Task StartAsync(EtcdMember[] startable, bool hadQuorum, CancellationToken cancellationToken)
     {
+        // The kubelet may start a member meanwhile. The guard would then refuse to touch the member that has restored the quorum.
         await Context.RollAsync(
             QuorumGuard, startable,
             async (member, token) => await MemberStop.StartAsync(QuorumGuard, await Context.Hosts.OpenAsync(member, token), member, token),
-            cancellationToken);
+            cancellationToken, leavesHealthy: !hadQuorum);
         ClusterView view =
             await MemberStop.WaitUntilHealthyAsync(
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);

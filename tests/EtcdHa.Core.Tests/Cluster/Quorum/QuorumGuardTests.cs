@@ -218,6 +218,18 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
+    public async Task A_start_leaves_out_a_member_that_has_become_healthy_and_is_needed_for_the_quorum()
+    {
+        await using TestCluster cluster = await RunningAsync();
+        await using ClusterHosts hosts = cluster.Connections();
+        QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { IsHealthy = (_, member) => member.Name != "infra2" });
+
+        await quorumGuard.RollAsync(
+            [cluster.Member], (_, _) => throw new InvalidOperationException("disrupted"), (_, error) => Assert.Fail(error.Message),
+            (_, _) => Assert.Fail("skipped"), Token, leavesHealthy: true);
+    }
+
+    [Fact]
     public async Task The_next_member_is_disrupted_only_after_the_cluster_has_been_stable_again()
     {
         await using TestCluster cluster = await RunningAsync();
