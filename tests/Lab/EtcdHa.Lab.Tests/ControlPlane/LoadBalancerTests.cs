@@ -21,8 +21,8 @@ public sealed class LoadBalancerTests
         using var lab = RealLab.Start();
         using LoadBalancer balancer = new(_member);
         Build(lab);
-        using var folder =
-            OperatorFolder.Import(lab.Folder + "/colleague", $"-IncludeCaKey -AddControlPlane ubuntu@{_controlPlane.Address}");
+        using var folder = OperatorFolder.Import(lab.Folder + "/colleague");
+        folder.Succeed($"T | Import-EtcdCluster -AddControlPlane ubuntu@{_controlPlane.Address}");
         KubernetesOperator.RequireOk(folder);
         _controlPlane.Kubectl("create configmap kept");
         Run("T | Update-EtcdExternalConfig");
