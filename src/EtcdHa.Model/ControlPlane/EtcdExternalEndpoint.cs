@@ -1,8 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// An etcd endpoint in a control plane's configuration, or a member that is missing from it. This type has no <c>Member</c> property, so
-/// piping it to another cmdlet selects the whole cluster.
+/// An etcd endpoint or a client file in a control plane's configuration, or a member that is missing from it. This type has no
+/// <c>Member</c> property, so piping it to another cmdlet selects the whole cluster.
 /// </summary>
 public sealed record EtcdExternalEndpoint : ICompactJson, IEtcdTestResult
 {
@@ -15,7 +15,7 @@ public sealed record EtcdExternalEndpoint : ICompactJson, IEtcdTestResult
     /// <summary>Where the endpoint is configured.</summary>
     public required EtcdExternalSource Source { get; init; }
 
-    /// <summary>The configured URL, or the client URL of the missing member.</summary>
+    /// <summary>The configured URL, the client URL of the missing member, or the fields that name a client file.</summary>
     public required string Endpoint { get; init; }
 
     /// <summary>The member that the endpoint belongs to; null if it matches no member of the topology.</summary>
@@ -24,9 +24,12 @@ public sealed record EtcdExternalEndpoint : ICompactJson, IEtcdTestResult
     /// <summary>The result of comparing the endpoint with the topology.</summary>
     public EtcdExternalState State { get; init; }
 
+    /// <summary>The problem of a client file, or the URL that a wrong endpoint should have; otherwise null.</summary>
+    public string? Reason { get; init; }
+
     /// <summary>Whether the state is Ok.</summary>
     public bool Passed => State == EtcdExternalState.Ok;
 
     /// <summary>Returns the endpoint and its state.</summary>
-    public override string ToString() => $"{Endpoint}: {State}";
+    public override string ToString() => Reason is null ? $"{Endpoint}: {State}" : $"{Endpoint}: {State} ({Reason})";
 }

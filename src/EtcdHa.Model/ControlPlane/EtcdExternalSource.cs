@@ -13,4 +13,7 @@ public enum EtcdExternalSource
     /// kubeadm's ClusterConfiguration, from which kubeadm generates the manifest when a control plane node joins or is upgraded.
     /// </summary>
     KubeadmConfig,
+
+    /// <summary>The CA certificate, or the client certificate and its key, that a kubeadm configuration file names.</summary>
+    ClientFile,
 }

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The result of checking an etcd endpoint in a control plane's configuration.</summary>
 public enum EtcdExternalState
 {
-    /// <summary>The endpoint is the client URL of a member.</summary>
+    /// <summary>The endpoint is the client URL of a member, or the client file is valid.</summary>
     Ok,
 
     /// <summary>A member's client URL is missing from the endpoints.</summary>
@@ -17,4 +17,7 @@ public enum EtcdExternalState
 
     /// <summary>The endpoint belongs to a removed member or to another cluster.</summary>
     NotMember,
+
+    /// <summary>A client file is not configured, does not exist, or would not work with this cluster.</summary>
+    Invalid,
 }

@@ -72,7 +72,7 @@ internal sealed record EtcdEndpoint
         }
     }
 
-    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellation)
+    public static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellation)
     {
         if (IPAddress.TryParse(host, out IPAddress? address))
         {

@@ -34,7 +34,9 @@ internal static class ExternalEndpoints
         string host = url.IdnHost.Trim('[', ']');
         EtcdMember[] onHost = [.. row.Topology.Members.Where(IsOnHost)];
         EtcdMember? member = onHost.FirstOrDefault(m => m.EffectiveClientPort(row.Topology) == url.Port) ?? onHost.FirstOrDefault();
-        return row with { EndpointMember = member, State = StateOf(url, member, row.Topology) };
+        EtcdExternalState state = StateOf(url, member, row.Topology);
+        bool hasWrongUrl = state is EtcdExternalState.WrongPort or EtcdExternalState.NotHttps;
+        return row with { EndpointMember = member, State = state, Reason = hasWrongUrl ? $"use {member!.ClientUrl(row.Topology)}" : null };
 
         bool IsOnHost(EtcdMember candidate)
         {

@@ -9,18 +9,32 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
     // kubeadm 1.35 added httpEndpoints, which defaults to the values of endpoints.
     private static readonly string[] Lists = ["endpoints", "httpEndpoints"];
 
+    public string? CaFile { get; init; }
+
+    public string? CertFile { get; init; }
+
+    public string? KeyFile { get; init; }
+
     /// <param name="source">The origin of the text, such as a file path, for error messages.</param>
     /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>, <c>KubeadmConfig…</c>: the text is not a kubeadm
     /// configuration.</exception>
     public static ObservedExternalEtcd Read(string text, string source)
-        => new([.. ListsOf(text, source).Take(1).SelectMany(Values)]);
+    {
+        YamlTree? external = ExternalOf(text, source);
+        return new([.. ListsOf(external).Take(1).SelectMany(Values)])
+        {
+            CaFile = (Field(external, "caFile") as YamlScalar)?.Value,
+            CertFile = (Field(external, "certFile") as YamlScalar)?.Value,
+            KeyFile = (Field(external, "keyFile") as YamlScalar)?.Value,
+        };
+    }
 
     /// <summary>Replaces the endpoints. Everything else is preserved byte for byte.</summary>
     /// <returns>The new text, or null if the text has no endpoints or does not list them one per line.</returns>
     public static string? With(string text, string source, IReadOnlyList<string> endpoints)
     {
         List<string> lines = [.. text.Split('\n')];
-        YamlList[] lists = [.. ListsOf(text, source)];
+        YamlList[] lists = [.. ListsOf(ExternalOf(text, source))];
         foreach (YamlList list in lists.Where(l => Values(l).SequenceEqual(Values(lists[0]))).OrderByDescending(l => l.Line))
         {
             YamlTree first = list.Items[0];
@@ -37,11 +51,11 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
         return lists.Length == 0 ? null : string.Join('\n', lines);
     }
 
-    private static IEnumerable<YamlList> ListsOf(string text, string source)
-    {
-        YamlTree? external = Field(Field(KubeadmDocuments.Read(text, source).ClusterConfiguration, "etcd"), "external");
-        return Lists.Select(name => Field(external, name)).OfType<YamlList>().Where(list => list.Items.Count > 0);
-    }
+    private static YamlTree? ExternalOf(string text, string source)
+        => Field(Field(KubeadmDocuments.Read(text, source).ClusterConfiguration, "etcd"), "external");
+
+    private static IEnumerable<YamlList> ListsOf(YamlTree? external)
+        => Lists.Select(name => Field(external, name)).OfType<YamlList>().Where(list => list.Items.Count > 0);
 
     private static IEnumerable<string> Values(YamlList list) => list.Items.OfType<YamlScalar>().Select(i => i.Value);
 

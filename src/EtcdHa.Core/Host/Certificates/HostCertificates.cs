@@ -91,6 +91,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             _ => null,
             cancellationToken);
 
+    public async Task<ObservedCertificates> OfFilesAsync(
+        HostSession session, IReadOnlyList<CertificateFile> files, CancellationToken cancellationToken)
+        => Read(await session.QueryAsync([Query(files)], cancellationToken), files, _ => null);
+
     // The first round trip reads the default paths and the host's configuration. A second one follows only if other paths are configured.
     private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,

@@ -21,6 +21,9 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet checks the control plane hosts that are listed in the topology. Copy-EtcdClientFiles adds hosts to that list.</para>
 /// <para>To get the kubeadm configuration, the cmdlet runs kubectl on one of these hosts and reads the kubeadm-config ConfigMap. To read
 /// the configuration from a file instead, use -KubeadmConfigPath.</para>
+/// <para>Use -KubeadmConfigPath before kubeadm init. The cmdlet then needs no API server. It also checks caFile, certFile and keyFile on
+/// each listed host, and returns rows with the Source ClientFile and the State Ok or Invalid. If the topology lists no control plane host,
+/// the cmdlet checks the client files in the staging folder instead, and resolves host names on the workstation.</para>
 /// <para>To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</para>
 /// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
 /// cmdlet returns one Boolean instead of both.</para>
@@ -30,6 +33,11 @@ namespace EtcdHa.Commands;
 /// <summary>Find missing or outdated endpoints</summary>
 /// <code>Test-EtcdExternalConfig ./etcd.yaml -ErrorAction Continue | Where-Object State -NE Ok</code>
 /// <para>Returns only the endpoints that have a problem.</para>
+/// </example>
+/// <example>
+/// <summary>Check a configuration before kubeadm init</summary>
+/// <code>Test-EtcdExternalConfig ./etcd.yaml -KubeadmConfigPath ./kubeadm-config.yaml</code>
+/// <para>Checks the endpoints in the file, and the client files that the file names.</para>
 /// </example>
 /// <example>
 /// <summary>Fail a nightly job if an endpoint is wrong</summary>
@@ -75,7 +83,13 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
 
     private protected override StagingUse Staging => StagingUse.IfPresent;
 
-    private protected override void Check(EtcdTopology topology) => ControlPlaneRules.RequireHosts(topology);
+    private protected override void Check(EtcdTopology topology)
+    {
+        if (KubeadmConfigPath is null)
+        {
+            ControlPlaneRules.RequireHosts(topology);
+        }
+    }
 
     private protected override void Begin()
     {
@@ -85,8 +99,9 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyFiles.LoadKubeadmConfig(_kubeadmConfig);
         EtcdTopology topology = cluster.Topology;
+        KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyFiles.LoadKubeadmConfig(_kubeadmConfig);
+        KubeadmFileCheck? check = file is null ? null : new(topology, new(cluster.StagingPath), file, DateTimeOffset.UtcNow);
         int inspectedHosts = 0;
         int kubeadmInspected = 0;
         await HostFanOut.RunAsync(
@@ -99,30 +114,47 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
             {
                 ResolvedSshTarget target = Targets.Resolve(host, topology);
                 await using HostSession session = await HostSession.OpenAsync(cluster.Connector, target, null, token, output.Log);
-                (_, IReadOnlyList<EtcdExternalEndpoint> rows) = await ControlPlaneInspector.InspectApiServerAsync(session, topology, token);
+                List<EtcdExternalEndpoint> rows = [];
+                if (file is null || (await session.QueryAsync(ApiServerFacts.Query, token)).Exists)
+                {
+                    rows.AddRange((await ControlPlaneInspector.InspectApiServerAsync(session, topology, token)).Rows);
+                }
+
+                if (check is not null)
+                {
+                    rows.AddRange(await check.CheckClientFilesAsync(session, token));
+                }
+
                 string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
 
                 // All control plane hosts share one kubeadm configuration, so report it only once.
                 if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
                 {
                     string source = file?.Source ?? KubeadmConfigMap.Name;
-                    rows = [.. rows, .. await ControlPlaneInspector.InspectKubeadmConfigAsync(session, topology, kubeadm, source, token)];
+                    rows.AddRange(await ControlPlaneInspector.InspectKubeadmConfigAsync(session, topology, kubeadm, source, token));
                 }
 
-                rows = [.. rows.Where(r => r.EndpointMember is null || cluster.Members.Contains(r.EndpointMember))];
                 Interlocked.Increment(ref inspectedHosts);
-                output.WriteAll(rows);
+                output.WriteAll(rows.Where(IsSelected));
             },
             cancellationToken);
-        if (kubeadmInspected == 0)
+        if (check is null && kubeadmInspected == 0)
         {
             cluster.Pipeline.WriteWarning(
                 "No host could read the kubeadm configuration with kubectl. Use -KubeadmConfigPath to check a file instead.");
+        }
+        else if (check is not null && kubeadmInspected == 0)
+        {
+            cluster.Pipeline.WriteWarning(
+                "The client files were not checked on a control plane host. Copy-EtcdClientFiles copies them, and lists the host.");
+            cluster.Pipeline.WriteObjects([.. (await check.CheckOnWorkstationAsync(cancellationToken)).Where(IsSelected)]);
         }
 
         if (inspectedHosts < topology.ControlPlaneHosts().Count)
         {
             Verdict!.MarkIncomplete();
         }
+
+        bool IsSelected(EtcdExternalEndpoint row) => row.EndpointMember is null || cluster.Members.Contains(row.EndpointMember);
     }
 }

@@ -68,6 +68,20 @@ public abstract class RunbookTest : IDisposable
         Members[0].Ctl("ctl put kept original --command-timeout=30s");
     }
 
+    /// <summary>Like <see cref="Install"/>, but with the commands of the kubeadm guide. Only the first host has the CA key.</summary>
+    internal void BuildByGuide()
+    {
+        Assert.All(Members, host => host.Root("/usr/lib/etcdha-lab/era v1.32.13"));
+        KubeadmGuideCluster.Build(
+            Members, KubeadmGuideCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", ("3.5.24-0", "3.5.30-0"), Workstation.Home + "/keys");
+        Members[0].Ctl("ctl put kept original --command-timeout=30s");
+        ControlPlane.Root($"mkdir -p {Pki}/etcd");
+        foreach (string file in new[] { "etcd/ca.crt", "apiserver-etcd-client.crt", "apiserver-etcd-client.key" })
+        {
+            ControlPlane.Write($"{Pki}/{file}", File.ReadAllText($"{Workstation.Home}/keys/infra0/pki/{file}"));
+        }
+    }
+
     /// <summary>Waits until infra0 accepts a write, because a failed leader causes an election.</summary>
     internal void AwaitLeader() => Members[0].Ctl("until ctl put probe 1; do sleep 0.2; done");
 
