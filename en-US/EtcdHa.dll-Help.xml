@@ -3962,7 +3962,7 @@
     <maml:description>
       <maml:para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The destination is /etc/kubernetes/pki, unless you specify -CertificatesDir. The files are owned by root. The CA key is never copied. Each file is uploaded, verified, and then renamed to its final name. Files that are up to date are not changed.</maml:para>
       <maml:para>The staging folder has one API server client certificate for each member. An API server can use any of these certificates. The cmdlet copies the first member's certificate, unless you select another member with -Member. Before connecting to a host, the cmdlet checks the certificate's chain, private key, validity period and key usage.</maml:para>
-      <maml:para>After Import-EtcdCluster or Remove-EtcdStaging, the staging folder has no private keys. The cmdlet then reads the key from the member's host, and does not save it on the workstation.</maml:para>
+      <maml:para>After Import-EtcdCluster or Remove-EtcdStaging, the staging folder has no private keys. A host then keeps its own certificate if that is valid. Any other host gets a new certificate, or, if the staging folder has no CA key, a member's certificate with the key from that member's host. No key is saved on the workstation.</maml:para>
       <maml:para>If a host already has a different etcd CA certificate, the cmdlet refuses to change that host, because the host's API server might use another etcd cluster. Use -ReplaceCa to overwrite the CA certificate.</maml:para>
       <maml:para>The cmdlet records each host that has the three files as a control plane host, both in the topology file and in the staging folder. The cmdlets for certificate renewal, CA rotation, status and reports then include that host. To stop managing a host, delete it from the controlPlane list in the topology file. If the list becomes empty, write controlPlane: [] in the file.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
@@ -27043,6 +27043,7 @@
       <maml:para>The cmdlet changes nothing. Use Update-EtcdExternalConfig to fix the endpoints.</maml:para>
       <maml:para>The cmdlet checks the control plane hosts that are listed in the topology. Copy-EtcdClientFiles adds hosts to that list.</maml:para>
       <maml:para>To get the kubeadm configuration, the cmdlet runs kubectl on one of these hosts and reads the kubeadm-config ConfigMap. To read the configuration from a file instead, use -KubeadmConfigPath.</maml:para>
+      <maml:para>Use -KubeadmConfigPath before kubeadm init. The cmdlet then needs no API server. It also checks caFile, certFile and keyFile on each listed host, and returns rows with the Source ClientFile and the State Ok or Invalid. If the topology lists no control plane host, the cmdlet checks the client files in the staging folder instead, and resolves host names on the workstation.</maml:para>
       <maml:para>To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</maml:para>
       <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
@@ -27458,7 +27459,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>An etcd endpoint in a control plane's configuration, or a member that is missing from it. This type has no Member property, so piping it to another cmdlet selects the whole cluster.</maml:para>
+          <maml:para>An etcd endpoint or a client file in a control plane's configuration, or a member that is missing from it. This type has no Member property, so piping it to another cmdlet selects the whole cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -27481,7 +27482,15 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Fail a nightly job if an endpoint is wrong ----------</maml:title>
+        <maml:title>---------- Example 2: Check a configuration before kubeadm init ----------</maml:title>
+        <dev:code>Test-EtcdExternalConfig ./etcd.yaml -KubeadmConfigPath ./kubeadm-config.yaml</dev:code>
+        <dev:remarks>
+          <maml:para>Checks the endpoints in the file, and the client files that the file names.</maml:para>
+          <maml:para></maml:para>
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>---------- Example 3: Fail a nightly job if an endpoint is wrong ----------</maml:title>
         <dev:code>if (-not (Test-EtcdExternalConfig ./etcd.yaml -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
           <maml:para>With -Quiet, the cmdlet returns a single Boolean, which is $true if the endpoints are correct on all hosts.</maml:para>

@@ -78,16 +78,18 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     /// <summary>Returns the error <c>CaKeyMissing</c>.</summary>
     /// <param name="owner">The member, host or cluster that needs the certificates.</param>
-    /// <param name="keyPath">The key that an unfinished CA rotation needs, which no import downloads; null for the current CA.</param>
-    public EtcdCertificateException KeyMissing(EtcdTopology topology, object owner, IEnumerable<string> names, string? keyPath = null)
+    public EtcdCertificateException KeyMissing(EtcdTopology topology, object owner, IEnumerable<string> names)
     {
         // A refresh of the operator's topology would overwrite the edits that the certificates are needed for.
         CommandLine download = _files.Exists(folder.TopologyPath)
             ? CommandText.RefreshPipeline(folder.TopologyPath, folder.Path)
             : CommandText.Refresh(topology, folder.Path);
         string ifLost = topology.ClusterId is null ? "" : " If no copy of the key is left, run Update-EtcdCertificateAuthority.";
-        Message hint = keyPath is null ? $"{ifLost} If a host has the key, download it with:" + download.Append("-IncludeCaKey") : "";
-        return new(EtcdError.CaKeyMissing, keyPath ?? _keyPath, owner, string.Join(", ", names), hint);
+
+        // No import downloads the keys of an unfinished CA rotation.
+        bool isCurrent = name == KubeadmCertificates.CaName;
+        Message hint = isCurrent ? $"{ifLost} If a host has the key, download it with:" + download.Append("-IncludeCaKey") : "";
+        return new(EtcdError.CaKeyMissing, _keyPath, owner, string.Join(", ", names), hint);
     }
 
     /// <summary>Reads and validates the CA in the staging folder.</summary>

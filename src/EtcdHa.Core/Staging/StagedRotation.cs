@@ -79,11 +79,10 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>.</exception>
     public void RequireKey(EtcdTopology topology)
     {
-        AdoptCaKey();
-        string key = folder.CaPath(_names.Target, ".key");
-        if (!_files.Exists(key))
+        bool isSupplied = folder.ReadPublicKey(folder.CaKeyPath) is { } key && CertificateChecks.IsKeyOf(TargetPem, key);
+        if (!isSupplied && !_files.Exists(folder.CaPath(_names.Target, ".key")))
         {
-            throw folder.Ca.KeyMissing(topology, topology, KubeadmCertificates.LeafNames, key);
+            throw Target.KeyMissing(topology, topology, KubeadmCertificates.LeafNames);
         }
     }
 
@@ -158,9 +157,11 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
-    // The operator can supply a missing CA key by saving it as ca.key. It is copied to old-ca.key or new-ca.key, whichever CA it matches,
-    // but never over an existing file.
-    private void AdoptCaKey()
+    /// <summary>
+    /// The operator can supply a missing CA key by saving it as ca.key. It is copied to old-ca.key or new-ca.key, whichever CA it matches,
+    /// but never over an existing file.
+    /// </summary>
+    public void AdoptCaKey()
     {
         if (folder.ReadPublicKey(folder.CaKeyPath) is not { } key)
         {

@@ -12,8 +12,8 @@ public sealed record EtcdClientFiles : ICompactJson
     /// <summary>The absolute path of the staging folder on the workstation.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>The member whose apiserver-etcd-client certificate was copied. The API server can use that of any member.</summary>
-    public required EtcdMember SourceMember { get; init; }
+    /// <summary>The member whose apiserver-etcd-client certificate was copied; null if the host kept its own or got a new one.</summary>
+    public required EtcdMember? SourceMember { get; init; }
 
     /// <summary>The SSH target of the control plane host.</summary>
     public required string HostName { get; init; }

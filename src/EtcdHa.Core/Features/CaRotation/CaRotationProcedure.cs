@@ -100,7 +100,11 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected to etcd")
         {
             // Unknown clients could lose access. In a rollback they keep it, because the members first trust both CAs.
-            Preconditions = request.IsRollback ? [] : [RequireNoUnknownClients(state)],
+            Preconditions =
+            [
+                .. request.IsRollback ? Array.Empty<PhaseAction>() : [RequireNoUnknownClients(state)],
+                .. state.Begun == TrustBoth ? [Rotator.RequireKeyAsync] : Array.Empty<PhaseAction>(),
+            ],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 

@@ -52,7 +52,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>Throws if a host trusts an unknown CA, or if a member's certificates could not be reissued.</summary>
+    /// <summary>Throws if a host trusts an unknown CA, or if its certificates could not be reissued and verified.</summary>
     public async Task RequireReplaceableAsync(RotationState state, CancellationToken cancellationToken)
     {
         if (!state.IsLockedOut)
@@ -64,6 +64,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         foreach (ControlPlaneHost host in state.ControlPlane)
         {
             await RequireKnownCasAsync(host, cancellationToken);
+            if (!state.IsLockedOut)
+            {
+                await RequireReachesMembersAsync(host, cancellationToken);
+            }
         }
     }
 
@@ -77,14 +81,11 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>Requires the key of the signing CA, members that trust both CAs, and no unknown client.</summary>
-    /// <exception cref="EtcdHaException"><c>CaKeyMissing</c>, <c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
+    /// <summary>Requires members that trust both CAs, and no unknown client.</summary>
+    /// <exception cref="EtcdHaException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToSignAsync(RotationState state, CancellationToken cancellationToken)
     {
-        if (state.IsBeforeSigning)
-        {
-            await RequireKeyAsync(cancellationToken);
-        }
+        _rotation.AdoptCaKey();
 
         // Unknown clients have certificates from the old CA, so they keep their access in a rollback unless that CA was removed.
         if (!request.IsRollback || state.WasOldCaRemoved)
@@ -190,15 +191,21 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Copies the CA file and the API server's client certificate to each control plane host, and verifies that the host can query every
-    /// member.
+    /// Copies the CA file to each control plane host, with a client certificate if the host needs one, and verifies that the host can
+    /// query every member.
     /// </summary>
     public async Task CopyToControlPlaneAsync(RotationState state, CancellationToken cancellationToken)
     {
+        // The members already trust the target CA, so the outgoing CA's key is never needed.
+        var requirement = new ClientRequirement
+        {
+            SignersPem = _rotation.CurrentPhase == EtcdCaRotationPhase.TrustBoth ? null : _rotation.TargetPem,
+            Issuer = _rotation.Target,
+        };
         foreach (ControlPlaneHost host in state.ControlPlane)
         {
             await RequireKnownCasAsync(host, cancellationToken);
-            host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceCa: true)).Answers);
+            await host.Client.ReplaceCaAsync(host.Member, requirement, cancellationToken);
         }
     }
 
@@ -276,8 +283,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         return Inspector.DisposeAsync();
     }
 
-    // Throws if the staging folder lacks the signing CA's key. Reports a copy on a host, but never downloads it.
-    private async Task RequireKeyAsync(CancellationToken cancellationToken)
+    /// <summary>Throws if the staging folder lacks the target CA's key. Reports a copy on a host, but never downloads it.</summary>
+    public async Task RequireKeyAsync(CancellationToken cancellationToken)
     {
         if (request.IsRollback && !_rotation.HasOldKey)
         {
@@ -295,6 +302,33 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
 
         _rotation.RequireKey(context.Topology);
+    }
+
+    // Each copy to the control plane ends with this test, and the first copy follows the restart of the members.
+    private async Task RequireReachesMembersAsync(ControlPlaneHost host, CancellationToken cancellationToken)
+    {
+        StagedClient client;
+        try
+        {
+            client = await host.Client.ChooseAsync(host.Member, new(), cancellationToken);
+        }
+        catch (EtcdCertificateException e) when (e.Id == EtcdError.CaKeyMissing)
+        {
+            // Only the new CA can give this host a valid certificate, so the rotation must not be refused.
+            context.Events.Warning(
+                $"{host.Name}: the connection to the members was not tested, because the host has no valid certificate.");
+            return;
+        }
+
+        // A member that is down has its own error.
+        IReadOnlyList<EtcdEndpointHealth> direct = await context.Etcd.CheckAsync(context.Topology, cancellationToken);
+        IReadOnlyList<EtcdEndpointHealth> answers = await host.Client.QueryAsync(client, cancellationToken);
+        EtcdEndpointHealth[] cutOff = [.. answers.Where(a => !a.Healthy && direct.Any(d => d.Healthy && d.Member == a.Member))];
+        if (cutOff.Length > 0)
+        {
+            string why = ApiServerUpdate.DescribeUnusableMembers(cutOff);
+            throw new EtcdHostException(EtcdError.ApiServerEndpointCheckFailed, host.Name, why) { Subject = host.Name };
+        }
     }
 
     private void Enter(EtcdCaRotationPhase phase)

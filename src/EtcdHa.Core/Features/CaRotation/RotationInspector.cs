@@ -26,6 +26,11 @@ internal sealed class RotationInspector(ClusterContext context, RotationRequest 
         // Throws if -Phase is out of order. Check this before connecting to any control plane host.
         EtcdCaRotationPhase? begun = rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Phase, request.IsRollback);
+        foreach (EtcdMember member in request.IsRollback ? [] : context.Topology.Members)
+        {
+            member.RequireIssuable(context.Topology);
+        }
+
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
         bool isLockedOut = await IsLockedOutAsync(cancellationToken);
         IReadOnlyList<string> unknown = isLockedOut ? [] : await UnknownClientsAsync(controlPlane, cancellationToken);

@@ -90,7 +90,7 @@ internal sealed class ApiServerUpdate(EtcdTopology topology, string stagingPath,
     /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>.</exception>
     public async Task<StagedClient> RequireServedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
-        StagedClient staged = await host.Client.ForUpdateAsync(member, cancellationToken);
+        StagedClient staged = await host.Client.ChooseAsync(member, new(), cancellationToken);
         IReadOnlyList<EtcdEndpointHealth> answers = await host.Client.QueryAsync(staged, cancellationToken);
 
         // A plain restart needs only one healthy member, because it follows a restore, when a failed member may still be down.
@@ -106,13 +106,14 @@ internal sealed class ApiServerUpdate(EtcdTopology topology, string stagingPath,
     /// <summary>
     /// Updates the manifest and the client certificate files if they are outdated, and waits until the API server is ready.
     /// </summary>
-    /// <param name="member">The member whose apiserver-etcd-client certificate is copied.</param>
+    /// <param name="member">The member whose apiserver-etcd-client certificate is copied if the host has no valid one.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c> (nothing was changed), <c>ApiServerManifestChanged</c>,
     /// <c>ApiServerRestartTimeout</c>.</exception>
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = await RequireServedAsync(member, cancellationToken);
-        IReadOnlyList<EtcdStepResult> files = Endpoints is null ? await host.Client.PlaceAsync(staged, cancellationToken) : [];
+        IReadOnlyList<EtcdStepResult> files =
+            Endpoints is null ? (await host.Client.PlaceAsync(staged, replaceCa: false, cancellationToken)).Steps : [];
         EtcdStepResult[] manifest = [];
         if (IsDue)
         {

@@ -1,13 +1,12 @@
-using System.Security.Cryptography;
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Host.Locks;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.ControlPlane;
@@ -23,12 +22,12 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
 {
     private readonly object _recording = new();
 
-    private byte[]? _keyFromHost;
-
     /// <summary>Whether to overwrite a host's etcd CA certificate that differs from the staged one.</summary>
     public bool ReplacesCa { get; init; }
 
     private IReadOnlyList<EtcdSshTarget> Hosts => given ?? Topology.ControlPlaneHosts();
+
+    private bool IsKeyStaged => Context.Staging.Files.Exists(Context.Staging.KeyPath(member, KubeadmCertificates.ApiServerClientName));
 
     public override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
@@ -54,27 +53,15 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         });
     }
 
-    protected override ValueTask CloseAsync()
+    // After Import-EtcdCluster or Remove-EtcdStaging, the key is not staged, and only the hosts show which certificate they need.
+    private Task RequireValidFilesAsync(CancellationToken cancellationToken)
     {
-        CryptographicOperations.ZeroMemory(_keyFromHost);
-        return ValueTask.CompletedTask;
-    }
-
-    // After Import-EtcdCluster or Remove-EtcdStaging, the private key exists only on the member's host. The key is then read from that
-    // host and kept only in memory.
-    private async Task RequireValidFilesAsync(CancellationToken cancellationToken)
-    {
-        if (_keyFromHost is null && Topology.ClusterId is not null && Context.Staging.KeysWereRemoved(member))
+        if (IsKeyStaged || Topology.ClusterId is null)
         {
-            string path = UnixPath.Join(Topology.CertificatesDirectory, $"{KubeadmCertificates.ApiServerClientName}.key");
-            HostSession session = await Context.Hosts.OpenAsync(member, cancellationToken);
-            RemoteOutput output = await session.RunAsync(
-                "read the API server's client key", $"cat {PosixShell.Quote(path)}\n", TimeSpan.FromSeconds(30), cancellationToken,
-                repeatable: true);
-            _keyFromHost = output.ExitCode == 0 ? output.Output.ToArray() : null;
+            _ = StagedMember.ReadClient(Context.StagingPath, Topology, member, Context.Clock.GetUtcNow());
         }
 
-        _ = Read();
+        return Task.CompletedTask;
     }
 
     private async Task CopyAsync((EtcdSshTarget Host, ResolvedSshTarget Target)[] hosts, CancellationToken cancellationToken)
@@ -114,8 +101,10 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         // starts as failed, and changes to completed after the last step.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true, Stopping = Context.Run.Stopping };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
+        StagedClient client = await new ClientCertificateChoice(Context, session, new() { ReplacesOwn = IsKeyStaged })
+            .ChooseAsync(member, CertificateFile.OfApiServer(directory, manifest: null)[1], cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
-            session, Topology, Read(), directory, ReplacesCa, new StepTools(Context.Log), cancellationToken);
+            session, Topology, client, directory, ReplacesCa, new StepTools(Context.Log), cancellationToken);
 
         // Record the host at once, so that it is listed even if the command is interrupted later.
         lock (_recording)
@@ -136,7 +125,4 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
         // relative paths in its SSH settings.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
-
-    // Read again for each host, so that the private key does not stay in memory.
-    private StagedClient Read() => StagedMember.ReadClient(Context.StagingPath, Topology, member, Context.Clock.GetUtcNow(), _keyFromHost);
 }

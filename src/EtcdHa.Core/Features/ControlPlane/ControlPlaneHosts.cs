@@ -130,7 +130,7 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
         var probe = new HealthProbe(new EtcdHealthClient(), ssh.Route with { From = target });
         var endpoints = new EtcdEndpoints(session, target, own, context.Etcd);
         return new(
-            new(topology, context.StagingPath, session, probe, context.Log, context.Clock)
+            new(context, session, probe)
             {
                 FindLoadBalancersAsync = token => endpoints.FindLoadBalancersAsync(topology, token),
             },

@@ -258,7 +258,7 @@ internal sealed class RestoreApiServers(ClusterContext context)
             host.ApiServer.HasStaleCache = true;
             if (server.NeedsFiles)
             {
-                host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceCa: true)).Answers);
+                await host.Client.ReplaceCaAsync(host.Member, new(), cancellationToken);
             }
 
             if (server.NeedsEndpoints)

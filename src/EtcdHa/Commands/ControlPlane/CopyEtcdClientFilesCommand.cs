@@ -18,8 +18,9 @@ namespace EtcdHa.Commands;
 /// <para>The staging folder has one API server client certificate for each member. An API server can use any of these certificates. The
 /// cmdlet copies the first member's certificate, unless you select another member with -Member. Before connecting to a host, the cmdlet
 /// checks the certificate's chain, private key, validity period and key usage.</para>
-/// <para>After Import-EtcdCluster or Remove-EtcdStaging, the staging folder has no private keys. The cmdlet then reads the key from the
-/// member's host, and does not save it on the workstation.</para>
+/// <para>After Import-EtcdCluster or Remove-EtcdStaging, the staging folder has no private keys. A host then keeps its own
+/// certificate if that is valid. Any other host gets a new certificate, or, if the staging folder has no CA key, a member's certificate
+/// with the key from that member's host. No key is saved on the workstation.</para>
 /// <para>If a host already has a different etcd CA certificate, the cmdlet refuses to change that host, because the host's API server might
 /// use another etcd cluster. Use -ReplaceCa to overwrite the CA certificate.</para>
 /// <para>The cmdlet records each host that has the three files as a control plane host, both in the topology file and in the staging

@@ -1,8 +1,10 @@
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.CaRotation;
 using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Staging;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Engine;
+using EtcdHa.Core.Tests.Staging;
 
 namespace EtcdHa.Core.Tests.Features.CaRotation;
 
@@ -102,6 +104,37 @@ public sealed class CaRotatorTests
 
         Assert.Equal((EtcdRunOutcome.Refused, "HostCaMismatch"), (rotation.Outcome, Assert.Single(rotation.ErrorIds())));
         Assert.False(Directory.Exists(cluster[0]["/var/lib/etcdha/unfinished"]));
+    }
+
+    [Fact]
+    public async Task Peers_with_a_separate_CA_file_are_refused_before_any_host_is_changed()
+    {
+        EtcdTopology topology = Make.Topology() with { ExtraArgs = [new("peer-trusted-ca-file", "/etc/peer-ca.crt")] };
+        var procedure = new CaRotationProcedure(new(topology, Path.GetFullPath("/staging"), null!, null!), new());
+
+        EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => procedure.PlanAsync(Token));
+
+        Assert.Equal("CertificateLayoutUnsupported", error.ErrorId);
+    }
+
+    [Fact]
+    public async Task A_rollback_that_needs_the_lost_old_key_is_refused_by_a_precondition()
+    {
+        using var folder = new TemporaryFolder();
+        EtcdTopology topology = Make.Topology();
+        var staging = new StagingFolder(folder.Path);
+        await staging.Ca.EnsureAsync(topology, Make.Now, Token);
+        File.Delete(staging.CaKeyPath);
+        var rotation = new StagedRotation(staging);
+        await rotation.BeginAsync(topology, Make.Now, Token);
+        rotation.Enter(EtcdCaRotationPhase.RemoveOldCa, topology);
+        var undo = new CaRotationProcedure(new(topology with { Members = [] }, folder.Path, null!, null!), new() { IsRollback = true });
+        IReadOnlyList<Phase> phases = undo.PhasesOf(new() { Begun = new StagedRotation(staging, isRollback: true).CurrentPhase });
+
+        EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(
+            () => Task.WhenAll(phases.SelectMany(phase => phase.Preconditions).Select(check => check(Token))));
+
+        Assert.Equal("CaKeyMissing", error.ErrorId);
     }
 
     private static Phase[] Phases(RotationState state, RotationRequest request)
