@@ -41,11 +41,7 @@ internal static class ControlPlaneHost
 
     /// <summary>Runs <c>kubeadm join --control-plane</c>, with the commands of the migration runbook.</summary>
     public static void KubeadmJoin(this LabHost host, LabHost first)
-    {
-        string commands = new RunbookPage("migrate.md").Items()
-            .Single(item => item.Code.Contains("upload-certs", StringComparison.Ordinal)).Code;
-        host.KubeadmJoin(first.Root(commands));
-    }
+        => host.KubeadmJoin(first.Root(new RunbookPage("migrate.md").FileText("join.sh")));
 
     /// <summary>
     /// Starts only an API server on an etcd host. It uses that host's etcd, and the other settings of a control plane host.

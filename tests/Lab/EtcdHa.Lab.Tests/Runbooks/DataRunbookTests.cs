@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using EtcdHa.Lab.Tests.Lab;
 
 namespace EtcdHa.Lab.Tests.Runbooks;
@@ -79,9 +80,9 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
             """);
 
         runbook.RunUntil("raise the quota in etcd.yaml");
-        File.WriteAllText(
-            Workstation.TopologyFile,
-            File.ReadAllText(Workstation.TopologyFile).Replace("16777216", "4294967296", StringComparison.Ordinal));
+        string quota = File.ReadAllText(Workstation.Folder + "/quota.yaml");
+        string topology = File.ReadAllText(Workstation.TopologyFile);
+        File.WriteAllText(Workstation.TopologyFile, Regex.Replace(topology, @"(?m)^extraArgs:\n([ -].*\n)+", quota));
 
         runbook.RunToEnd();
         RequireCluster(Members);

@@ -72,14 +72,13 @@ public sealed class MigrationRunbookTests : IDisposable
     [LabFact]
     public async Task Undo_a_migration()
     {
-        const string Move = "Move-EtcdCluster ./etcd.yaml -NewMember infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -Confirm:$false";
         BuildStackedCluster();
         string[] before = State();
         await using var client = new KubernetesClient(_controlPlane);
+        using RunbookRun runbook = Open("migrate.md");
 
-        await client.WithoutFailuresAsync("switch and undo", () => _workstation.Session.Run(
-            $"Import-EtcdCluster ubuntu@10.0.0.9 -IncludeCaKey | Export-EtcdTopology ./etcd.yaml; {Move} -KeepOldMembers; {Move} -Undo",
-            TimeSpan.FromMinutes(15)).RequireNoErrors());
+        await client.WithoutFailuresAsync("switch", () => runbook.RunUntil("the control plane uses the new members"));
+        await client.WithoutFailuresAsync("undo", () => runbook.RunBranch("undo"));
 
         client.RequireNothingLost();
         Assert.Equal(before, State());

@@ -33,6 +33,10 @@ public sealed class MonitoringRunbookTests(OwnClusters clusters) : RunbookTest(c
         AwaitLeader();
 
         Assert.Contains("sudo systemctl enable --now kubelet", runbook.RunToEnd(), StringComparison.Ordinal);
+
+        Members[0].Ctl("ctl put /registry/secrets/shop/db damaged");
+        Members[0].Root(File.ReadAllText(Workstation.Folder + "/delete-key.sh"));
+        Assert.Empty(Members[0].Ctl("ctl get /registry/secrets/shop/db"));
     }
 
     [LabFact]

@@ -61,6 +61,13 @@ public sealed class ObjectRunbookTests : IDisposable
         Assert.Equal("42", shop.InDatabase("cat orders"));
         Assert.Equal("hunter2", shop.Kubectl("get secret db --output jsonpath={.data.password} | base64 -d"));
         Assert.Equal("Released", shop.Kubectl("get pv shop-new --output jsonpath={.status.phase}"));
+
+        shop.Apply("{ apiVersion: v1, kind: ConfigMap, metadata: { name: stuck, finalizers: [example.com/gone] } }");
+        shop.Kubectl("delete configmap stuck --wait=false");
+        string patch = File.ReadAllText(_workstation.Folder + "/finalizers.sh");
+        _controlPlane.Root(
+            $"export KUBECONFIG=/etc/kubernetes/admin.conf\n{patch.Replace("TYPE NAME", "configmap stuck", StringComparison.Ordinal)}");
+        Assert.Empty(shop.Kubectl("get configmap stuck --ignore-not-found"));
     }
 
     public void Dispose()

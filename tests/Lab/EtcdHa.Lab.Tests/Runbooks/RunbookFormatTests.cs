@@ -22,6 +22,25 @@ public sealed class RunbookFormatTests
         isTrimmed: false));
 
     [Fact]
+    public void Only_blocks_that_set_up_other_systems_are_skipped()
+    {
+        IEnumerable<string> skipped =
+            from file in Directory.GetFiles(RunbookPage.Folder, "*.md").Select(file => Path.GetFileName(file))
+            from block in new RunbookPage(file).Items()
+            where block.Directive == "skip"
+            select $"{file}: {block.Language}";
+
+        Assert.Equal(
+            [
+                "offsite-backup.md: ini", // placeholders for the credentials of a storage provider
+                "secrets.md: powershell", // installs modules from the PowerShell Gallery
+                "unattended-jobs.md: bash", // starts systemd timers on the workstation
+                "unattended-jobs.md: powershell", // the Windows Task Scheduler
+            ],
+            skipped.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public void Every_runbook_has_a_topic_a_test_valid_links_and_code_that_parses()
     {
         string tests = string.Concat(
@@ -40,6 +59,11 @@ public sealed class RunbookFormatTests
                 Assert.True(block.Output is not "", $"The output was never recorded: {block.Code}");
                 Assert.True(
                     block.Language == "powershell" || block.Directive.Length > 0, $"Mark this block with 'skip' or 'file': {block.Code}");
+                if (block.Argument("branch") is { } branch)
+                {
+                    Assert.Contains($"RunBranch(\"{branch}\")", tests, StringComparison.Ordinal);
+                }
+
                 if (block.Language == "powershell")
                 {
                     Parser.ParseInput(block.Code, out _, out ParseError[] errors);

@@ -31,6 +31,9 @@ internal sealed partial class RunbookPage(string name)
             match.Groups["output"].Success ? match.Groups["output"].Value : null)),
     ];
 
+    /// <summary>Returns the block with the directive <c>file</c> and this name.</summary>
+    public string FileText(string file) => Items().Single(item => item.Argument("file") == file).Code;
+
     /// <summary>Replaces the text blocks that follow the specified code blocks.</summary>
     /// <param name="outputs">The new output for each index of <see cref="Items"/>.</param>
     public void Record(IReadOnlyDictionary<int, string> outputs)

@@ -42,7 +42,7 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
             {
                 File.WriteAllText(Path.Combine(workstation.Folder, file), block.Code);
             }
-            else if (block is { Language: "powershell", Directive: not "skip" })
+            else if (block is { Language: "powershell", Directive: not "skip" } && block.Argument("branch") is null)
             {
                 printed += Run(block);
             }
@@ -53,6 +53,13 @@ internal sealed partial class RunbookRun(string name, Workstation workstation) :
     }
 
     public string RunToEnd() => RunUntil(null);
+
+    /// <summary>Runs a block that is an alternative to the rest of the page.</summary>
+    public string RunBranch(string branch)
+    {
+        _next = _items.ToList().FindIndex(item => item.Argument("branch") == branch);
+        return Run(_items[_next]);
+    }
 
     public void Dispose()
     {

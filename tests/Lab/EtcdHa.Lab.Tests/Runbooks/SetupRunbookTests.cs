@@ -28,19 +28,25 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
     }
 
     [LabFact]
+    public void A_node_can_log_in_to_itself_after_the_commands_of_the_rescue_runbook()
+    {
+        using IDisposable restored =
+            Spare.Inject("cp -a /home/ubuntu/.ssh /root/ssh", "rm -r /home/ubuntu/.ssh; mv /root/ssh /home/ubuntu/.ssh");
+
+        // An operator would answer the question about the host key.
+        Spare.Root($"""
+            runuser -u ubuntu -- env HOME=/home/ubuntu sh -e <<'END'
+            echo StrictHostKeyChecking accept-new > ~/.ssh/config
+            chmod 600 ~/.ssh/config
+            {new RunbookPage("rescue-stacked.md").FileText("localhost.sh")}
+            END
+            """);
+    }
+
+    [LabFact]
     public void Take_over_an_existing_cluster()
     {
-        Assert.All(Members, host => host.Root("/usr/lib/etcdha-lab/era v1.32.13"));
-        KubeadmGuideCluster.Build(
-            Members, KubeadmGuideCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", ("3.5.24-0", "3.5.30-0"), Workstation.Home + "/keys");
-        Members[0].Ctl("ctl put kept original --command-timeout=30s");
-        string keys = $"{Workstation.Home}/keys/infra0/pki";
-        ControlPlane.Root($"mkdir -p {Pki}/etcd");
-        foreach (string file in new[] { "etcd/ca.crt", "apiserver-etcd-client.crt", "apiserver-etcd-client.key" })
-        {
-            ControlPlane.Write($"{Pki}/{file}", File.ReadAllText($"{keys}/{file}"));
-        }
-
+        BuildByGuide();
         string[] before = [.. Members.Select(host => host.Fingerprint() + host.Processes())];
         string[] processes = [.. Members.Select(host => host.Root("pgrep -x etcd"))];
         using RunbookRun runbook = Open("take-over.md");

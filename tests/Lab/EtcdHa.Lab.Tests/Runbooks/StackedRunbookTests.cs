@@ -202,10 +202,14 @@ public sealed class StackedRunbookTests : IDisposable
     private void RequireKubernetes(params string[] configMaps)
     {
         First.Kubectl($"get configmap {string.Join(' ', configMaps)}");
+        string commands = string.Join(" && ", new RunbookPage("rescue-stacked.md").FileText("verify.sh").TrimEnd().Split('\n'));
         First.Root(
-            """
-            until kubeadm upgrade plan "$(kubeadm version -o short)" \
-                --ignore-preflight-errors=CreateJob,CoreDNSUnsupportedPlugins,CoreDNSMigration,SystemVerification; do sleep 3; done
+            $$"""
+            verify() {
+            {{commands}} "$(kubeadm version -o short)" \
+                --ignore-preflight-errors=CreateJob,CoreDNSUnsupportedPlugins,CoreDNSMigration,SystemVerification
+            }
+            until verify; do sleep 3; done
             """,
             timeoutSec: 180);
     }
