@@ -198,8 +198,14 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
         HostSession session, EtcdMember via, bool mayGuess, CancellationToken cancellationToken)
     {
         HostQuery<HostFacts> query = HostFacts.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
-        HostAnswer answer = await session.QueryAsync([query, KubeletFacts.Query, KubeadmFile.Query, new(Script)], cancellationToken);
+        HostAnswer answer = await session.QueryAsync(
+            [query, KubeletFacts.Query, KubeadmFile.Query, ManifestFolder.Query, new(Script)], cancellationToken);
         HostFacts inspected = answer.Of(query);
+        ManifestFolder? folder = answer.Of(ManifestFolder.Query);
+        inspected = inspected with
+        {
+            Etcd = await MemberPod.WithManifestInUseAsync(session, Unknown, inspected.Etcd, folder, cancellationToken),
+        };
         if (inspected.Etcd is { Manifest: null, Stopped: null, All.Count: 0 })
         {
             inspected = await WithManifestOfRestoreAsync(session, inspected, cancellationToken);
@@ -314,15 +320,11 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
     private static SurveyedHost? OfStaticPod(HostFacts host, HostAnswer answer, MovedManifest? moved)
     {
         host = moved is null ? host : host with { Etcd = host.Etcd with { Stopped = moved.Text } };
-        string? name = host.Etcd.NextStart?["name"];
-
-        // The distribution's own etcd service may have the member's name and ports, but it has other data and no TLS.
-        IEnumerable<EtcdProcess> candidates = host.Etcd.All
-            .Where(p => p.Container.Length > 0 || HasTls(p.Settings) || p.Settings["data-dir"] == host.Etcd.NextStart?["data-dir"]);
-        host = host with { Etcd = host.Etcd with { Own = [.. candidates.OrderBy(p => p.Settings["name"] != name).Take(1)] } };
         string? manifest = host.Etcd.Manifest ?? host.Etcd.Stopped;
         CertificateDocument? peer = host.Certificates.GetValueOrDefault(KubeadmCertificates.PeerName)?.Document;
-        if ((host.Etcd.Settings ?? AssumedSettings.Of(manifest ?? "", peer)) is not { } settings)
+        EtcdCommandLine? configured = host.Etcd.NextStart ?? AssumedSettings.Of(manifest ?? "", peer);
+        host = host with { Etcd = host.Etcd with { Own = MemberPod.ProcessOf(host.Etcd, configured) } };
+        if ((host.Etcd.Settings ?? configured) is not { } settings)
         {
             return null;
         }
@@ -395,7 +397,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
             ServiceVersion = stopped.Version,
             Evidence = unit.Name,
         };
-        return HasTls(service.Settings) ? service with { ServiceDataDirectory = service.DataDirectory } : null;
+        return MemberPod.HasTls(service.Settings) ? service with { ServiceDataDirectory = service.DataDirectory } : null;
     }
 
     // In a container, the link to the working directory has a path that means another directory on the host. The result is then null.
@@ -407,9 +409,6 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
         if [ "$real" -ef "$given" ]; then printf 'real-path|%s\n' "$real"; fi
         """.ReplaceLineEndings("\n"),
         answer => answer.Value("real-path"));
-
-    private static bool HasTls(EtcdCommandLine settings)
-        => settings[EtcdUrls.ListenClientFlag]?.Contains("https:", StringComparison.Ordinal) == true;
 
     private static bool IsLoopback(string url) => MemberUrl.Parse(url)?.Host is "127.0.0.1" or "::1" or "localhost";
 }

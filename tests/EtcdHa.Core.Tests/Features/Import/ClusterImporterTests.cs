@@ -18,7 +18,7 @@ namespace EtcdHa.Core.Tests.Features.Import;
 
 /// <summary>Imports a running cluster from one host with the real scripts. The test supplies etcd's member list.</summary>
 [Integration]
-public sealed class ClusterImporterTests
+public sealed partial class ClusterImporterTests
 {
     private const string ApiServer = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
@@ -349,6 +349,50 @@ public sealed class ClusterImporterTests
         Assert.Equal(restored, (await ImportAsync(cluster))?.Topology.DataDirectory);
     }
 
+    [Theory]
+    [InlineData(" path: {0}\n", " path: {0}-old\n")]
+    [InlineData("{0}", "{0}-old")]
+    [InlineData("    - etcd\n", "  - - etcd\n")]
+    public async Task The_data_directory_is_the_one_in_use_if_etcd_runs_from_a_copy_of_the_manifest(string text, string edit)
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        string used = cluster.Topology.DataDirectory;
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath);
+        cluster.StopEtcd("infra0");
+        using HostProcess etcd = await StartOnDataAsync(cluster.Host, used, Flags(cluster, "infra0"));
+        cluster.Host.Write(MemberSteps.ManifestPath + ".bak", manifest);
+        cluster.Host.Write(MemberSteps.ManifestPath, manifest.Replace(Filled(text), Filled(edit), StringComparison.Ordinal));
+        cluster.Host.Write(used + "-old/member/snap/db", "");
+
+        EtcdTopology found = (await ImportAsync(cluster))!.Topology;
+
+        Assert.Equal((used, null), (found.DataDirectory, found.Members[0].UnknownSettings));
+
+        string Filled(string pattern) => pattern.Replace("{0}", used, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_second_etcd_pod_on_the_node_is_not_taken_for_the_member(bool isMemberRunning)
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        string directory = cluster.Topology.DataDirectory;
+        string events = cluster.Host.Read(MemberSteps.ManifestPath)
+            .Replace(":238", ":248", StringComparison.Ordinal).Replace(":2379", ":2479", StringComparison.Ordinal)
+            .Replace(directory, directory + "-events", StringComparison.Ordinal)
+            .Replace("\n  name: etcd\n", "\n  name: etcd-events\n", StringComparison.Ordinal);
+        cluster.Host.Write(EtcdTopology.DefaultManifestDirectory + "/etcd-events.yaml", events);
+        cluster.StopEtcd("infra0");
+        using HostProcess second =
+            await StartOnDataAsync(cluster.Host, directory + "-events", [.. ManifestDifference.CommandOf(events)!.Skip(1)]);
+        using HostProcess? own = isMemberRunning ? await StartOnDataAsync(cluster.Host, directory, Flags(cluster, "infra0")) : null;
+
+        SurveyedHost host = Assert.Single((await ImportAsync(cluster))!.Hosts);
+
+        Assert.Equal((directory, 2379, isMemberRunning), (host.DataDirectory, host.ClientUrls[0].Port, host.IsEtcdRunning));
+    }
+
     [Fact]
     public async Task Force_new_cluster_is_a_warning_of_the_import_and_the_next_plan_removes_it()
     {
@@ -376,6 +420,16 @@ public sealed class ClusterImporterTests
         }
 
         return cluster;
+    }
+
+    private static async Task<HostProcess> StartOnDataAsync(TestHost host, string directory, string[] flags)
+    {
+        string database = directory + "/member/snap/db";
+        host.Write(database, "");
+        HostProcess etcd = host.Start(
+            [Path.Combine(host.Root, "etcd"), "-c", $"exec 3< {database}; : > {directory}/open; read -r line; :", "etcd", .. flags]);
+        await HangGuard.UntilAsync(() => File.Exists(host[directory + "/open"]));
+        return etcd;
     }
 
     private static string[] Flags(TestCluster cluster, string member)
