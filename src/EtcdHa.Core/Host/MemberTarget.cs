@@ -29,6 +29,9 @@ internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string Ho
     /// <summary>The manifest that the host should have.</summary>
     public string Manifest => GeneratedManifest ?? Kept?.Edit(Topology, Member) ?? EtcdManifest.Write(Topology, Member);
 
+    /// <summary>The image in <see cref="Manifest"/>.</summary>
+    public string Image => EtcdManifest.ImageOf(Topology, Kept?.Text);
+
     public AccessPolicy Access
         => Kept is null ? new(EtcdManifest.UserOf(Topology, Member)) : new(EtcdPod.Parse(Kept.Text)!.User, KeepsExisting: true);
 

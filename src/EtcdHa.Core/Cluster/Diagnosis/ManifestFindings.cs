@@ -1,7 +1,6 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -72,8 +71,7 @@ internal static class ManifestFindings
             return null;
         }
 
-        bool isCurrent = moved.Settings["name"] == member.Name
-            && EtcdImage.AreSame(ManifestDifference.ImageOf(moved.Text) ?? "", EtcdImage.For(facts.Topology));
+        bool isCurrent = moved.Settings["name"] == member.Name && EtcdManifest.IsCurrent(facts.Topology, moved.Text);
         bool canInstall = facts.Topology.ManagedBy == EtcdManager.EtcdHa && member.UnknownSettings is null;
         if (!isCurrent || canInstall)
         {

@@ -416,6 +416,7 @@ internal sealed class Proposals(ClusterFacts facts)
         // With a snapshot and -SingleMember, the only member that is not named as lost is restored.
         bool namesOthers = source is { OnlyMember: not null, Survivor: null };
         EtcdMember[] lost = [.. Topology.Members.Where(m => namesOthers ? m.Name != source.OnlyMember : !facts.CanChange(m))];
+        bool canBump = Topology.Members.Except(lost).Select(facts.ImageOf).All(RestoreRule.CanBumpRevision);
         RestoreRequest request = source with
         {
             Targets = [.. Topology.Members.Except(lost)],
@@ -425,8 +426,7 @@ internal sealed class Proposals(ClusterFacts facts)
             ConfirmsMemberList = facts.ListVerdict.Is(MemberListDoubt.MayBeIncomplete),
 
             // The commands for a service have no switches, and state the consequence themselves.
-            MayKeepRevision = source.MayKeepRevision
-                || (!RestoreRule.CanBumpRevision(Topology) && Topology.ManagedBy != EtcdManager.Systemd),
+            MayKeepRevision = source.MayKeepRevision || (!canBump && Topology.ManagedBy != EtcdManager.Systemd),
         };
         string[] gone = [.. OldPeers.Of(facts, request).Where(peer => !peer.MayBeSilent).Select(peer => peer.Url.Host)];
         Proposal restore = new(description, "Restore-EtcdCluster")

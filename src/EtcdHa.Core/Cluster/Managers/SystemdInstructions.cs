@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Host.DataDirectory;
@@ -157,7 +158,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
             : request.SnapshotPath ?? "the snapshot";
         long bump = RestoreRevisions.After(0, facts.Now).First;
         string tool = IsEtcdBefore(Topology, new(3, 5)) ? ShellSteps.Etcdctl(Topology) : "etcdutl";
-        bool canBump = RestoreRule.CanBumpRevision(Topology);
+        bool canBump = RestoreRule.CanBumpRevision(EtcdImage.For(Topology));
         string options = $"--initial-cluster {Word(restored.InitialCluster())} --initial-cluster-token restored-{facts.ClusterId}"
             + (canBump ? $" --bump-revision {bump} --mark-compacted" : "") + (request.Survivor is null ? "" : " --skip-hash-check");
         return Message.Join(

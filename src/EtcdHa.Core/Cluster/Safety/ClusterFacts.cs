@@ -118,6 +118,10 @@ internal sealed partial record ClusterFacts(
 
     public HostFacts? HostOf(EtcdMember member) => Hosts.FirstOrDefault(h => h.Member.Name == member.Name);
 
+    /// <inheritdoc cref="EtcdManifest.ImageOf" path="/summary"/>
+    public string ImageOf(EtcdMember member)
+        => EtcdManifest.ImageOf(Topology, HostOf(member)?.Etcd.Manifest ?? HostOf(member)?.Etcd.Stopped);
+
     /// <inheritdoc cref="MostHosts.Say" path="/summary"/>
     public HostClaim<HostFacts, T>? Claim<T>(IEnumerable<HostFacts> hosts, Func<HostFacts, T> valueOf)
         => MostHosts.Say(hosts, valueOf, Topology.Members.Count);

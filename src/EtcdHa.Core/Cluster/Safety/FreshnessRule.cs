@@ -229,6 +229,14 @@ internal static class FreshnessRule
             return null;
         }
 
+        // A restore does not write the topology's version to a stacked node that has a manifest, or whose manifest it has moved away.
+        bool keepsImages = request.Operation is Restore && facts.Topology.ManagedBy == EtcdManager.Kubeadm
+            && facts.Hosts.Where(h => request.IsTarget(h.Member)).All(h => h.Etcd.ManifestVersion is not null || h.Restore is not null);
+        if (keepsImages)
+        {
+            return null;
+        }
+
         // One host is enough to stop a downgrade, but a refresh would not take its version.
         if (desired < running && !IsAgreed(facts, running))
         {

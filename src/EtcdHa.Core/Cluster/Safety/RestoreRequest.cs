@@ -129,9 +129,14 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         HostFacts[] pending = Pending(facts);
         long? size = snapshot?.DatabaseSize ?? (pending.Contains(survivor) ? UsedBytes(facts, survivor!) : null);
         int? minor = EtcdImage.MinorOf(snapshot?.StorageVersion ?? snapshot?.ClusterVersion) ?? survivor?.DataMinor;
-        return VersionRefusal(facts.Topology, snapshot)
-            ?? pending.Select(host => DowngradeRefusal(facts.Topology, host, minor)).FirstOrDefault(refusal => refusal is not null)
-            ?? pending.Select(host => HostRefusal(facts.Topology, host, size ?? 0)).FirstOrDefault(refusal => refusal is not null);
+
+        // The procedure checks the image of a stacked node again when it has read the manifest that a restore has moved away.
+        bool isStacked = facts.Topology.ManagedBy == EtcdManager.Kubeadm;
+        HostFacts[] withImage = [.. pending.Where(host => !isStacked || !IsManifestMoved(host))];
+        return (isStacked ? null : VersionRefusal(EtcdImage.For(facts.Topology), snapshot))
+            ?? withImage.Select(host => DowngradeRefusal(facts, host, minor)).FirstOrDefault(refusal => refusal is not null)
+            ?? pending.Select(host => HostRefusal(facts.Topology, host, size ?? 0)).FirstOrDefault(refusal => refusal is not null)
+            ?? withImage.Select(host => ToolRefusal(facts, host)).FirstOrDefault(refusal => refusal is not null);
     }
 
     /// <summary>Returns the hosts whose data the restore replaces. An interrupted restore of the same source has done the others.</summary>
@@ -165,21 +170,21 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
     private static long? UsedBytes(ClusterFacts facts, HostFacts host)
         => host.UsedBytes ?? facts.View.Find(host.Member)?.Health?.DbSize;
 
-    /// <summary>Returns an error if the topology's etcd is too old to read the snapshot.</summary>
-    public static EtcdClusterException? VersionRefusal(EtcdTopology topology, EtcdSnapshot? snapshot)
+    /// <summary>Returns an error if the etcd in an image is too old to read the snapshot.</summary>
+    public static EtcdClusterException? VersionRefusal(string image, EtcdSnapshot? snapshot)
     {
-        Version? version = EtcdImage.VersionIn(EtcdImage.For(topology));
+        Version? version = EtcdImage.VersionIn(image);
         int? minor = EtcdImage.MinorOf(snapshot?.StorageVersion ?? snapshot?.ClusterVersion);
         return minor > version?.Minor
             ? new(EtcdError.SnapshotVersionTooNew, snapshot!.Path, $"3.{minor}", version) { Subject = snapshot }
             : null;
     }
 
-    // A stacked node keeps the image in its manifest.
-    private static EtcdClusterException? DowngradeRefusal(EtcdTopology topology, HostFacts host, int? dataMinor)
+    private static bool IsManifestMoved(HostFacts host) => host is { Restore: not null, IsInstalled: false };
+
+    private static EtcdClusterException? DowngradeRefusal(ClusterFacts facts, HostFacts host, int? dataMinor)
     {
-        Version? kept = topology.ManagedBy == EtcdManager.Kubeadm ? host.Etcd.ManifestVersion : null;
-        Version? version = kept ?? EtcdImage.VersionIn(EtcdImage.For(topology));
+        Version? version = EtcdImage.VersionIn(facts.ImageOf(host.Member));
         return dataMinor > version?.Minor
             ? new(EtcdError.RestoreWouldDowngrade, host.Member, version, $"3.{dataMinor}") { Subject = host.Member }
             : null;
@@ -214,8 +219,7 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         // The restore keeps a higher quota in the member's manifest. A manifest that it has moved away has passed this check.
         long quota = EtcdQuota.Of(topology, host.Member);
         long kept = host.Etcd.NextStart is { } settings ? EtcdQuota.Parse(settings[EtcdQuota.Flag]) : 0;
-        bool isManifestMoved = host is { Restore: not null, IsInstalled: false };
-        if (size >= Math.Max(quota, kept) && !isManifestMoved)
+        if (size >= Math.Max(quota, kept) && !IsManifestMoved(host))
         {
             return new EtcdClusterException(EtcdError.RestoreQuotaExceeded, host.Member, size, quota) { Subject = host.Member };
         }
@@ -223,20 +227,20 @@ internal sealed record RestoreRequest(IReadOnlyList<EtcdMember> Targets) : Chang
         // The survivor's snapshot is a hard link to its database.
         long needed = ((host.Member.Name == Survivor ? 1 : 2) * size) + LogBytes;
         return InPlaceRefusal(topology, host)
-            ?? ToolRefusal(topology, host)
             ?? RestoreRule.SpaceRefusal(host.HostName, topology.DataDirectory, needed, host.FreeBytes + host.RestoreBytes);
     }
 
     // Checks what is known about the restore tool without running it.
-    private EtcdHostException? ToolRefusal(EtcdTopology topology, HostFacts host)
+    private EtcdHostException? ToolRefusal(ClusterFacts facts, HostFacts host)
     {
-        if (host.Kubelet is { } kubelet && EtcdTools.Refusal(kubelet, EtcdImage.For(topology), host.HostName, host.Member) is { } refusal)
+        string image = facts.ImageOf(host.Member);
+        if (host.Kubelet is { } kubelet && EtcdTools.Refusal(kubelet, image, host.HostName, host.Member) is { } refusal)
         {
             return refusal;
         }
 
-        string tool = ShellSteps.IsEtcdBefore(topology, new(3, 5)) ? "etcdctl" : "etcdutl";
-        return MayKeepRevision || RestoreRule.CanBumpRevision(topology) ? null
+        string tool = EtcdImage.VersionIn(image)?.Minor < 5 ? "etcdctl" : "etcdutl";
+        return MayKeepRevision || RestoreRule.CanBumpRevision(image) ? null
             : new(EtcdError.RevisionBumpUnsupported, host.HostName, tool) { Subject = host.Member };
     }
 }

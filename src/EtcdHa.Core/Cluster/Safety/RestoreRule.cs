@@ -62,8 +62,8 @@ internal static class RestoreRule
         ? new(EtcdError.RestoreLostMemberRunning, topology, string.Join(", ", answering)) { Subject = topology }
         : null;
 
-    /// <summary>Checks whether the topology's restore tool has --bump-revision. An unknown version is assumed to have it.</summary>
-    public static bool CanBumpRevision(EtcdTopology topology) => EtcdImage.VersionIn(EtcdImage.For(topology))
+    /// <summary>Checks whether an image's restore tool has --bump-revision. An unknown version is assumed to have it.</summary>
+    public static bool CanBumpRevision(string image) => EtcdImage.VersionIn(image)
         is not ({ Major: 3, Minor: < 4 } or { Major: 3, Minor: 4, Build: < 27 } or { Major: 3, Minor: 5, Build: < 10 });
 
     /// <summary>Checks whether a restore installs only the manifests, because EtcdHa cannot issue the members' certificates.</summary>

@@ -8,7 +8,6 @@ internal static class UnknownSettingsRule
     public static EtcdHostException? Refusal(ClusterFacts facts, ChangeRequest request)
     {
         IReadOnlyList<EtcdMember> members = facts.Topology.Members;
-        Version? version = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
         EtcdMember[] unknown = [.. members.Where(member => member.UnknownSettings is not null)];
         IEnumerable<EtcdMember> affected = request.Operation switch
         {
@@ -25,6 +24,6 @@ internal static class UnknownSettingsRule
 
         // These commands edit the manifest that is on the host, or that they have moved aside themselves.
         bool NeedsNewManifest(EtcdMember member) => facts.HostOf(member) is not { } host
-            || (host is { Restore: null, Operations: [] } && host.Etcd.ManifestVersion != version);
+            || (host is { Restore: null, Operations: [] } && host.Etcd.ManifestVersion != EtcdImage.VersionIn(facts.ImageOf(member)));
     }
 }

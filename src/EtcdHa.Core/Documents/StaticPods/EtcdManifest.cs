@@ -24,6 +24,26 @@ internal static class EtcdManifest
 
     public static EtcdPodSpec SpecOf(EtcdTopology topology, EtcdMember member) => EtcdPodSpec.Of(KubeadmEtcdConfig.Of(topology, member));
 
+    /// <summary>
+    /// Returns the image that a member runs after a restore or a repair. A stacked node keeps the image in its manifest, because kubeadm
+    /// upgrade does not update the topology.
+    /// </summary>
+    /// <param name="manifest">The manifest on the member's host; null if there is none.</param>
+    public static string ImageOf(EtcdTopology topology, string? manifest)
+    {
+        bool keepsImage = topology.ManagedBy == EtcdManager.Kubeadm && manifest is not null;
+        return (keepsImage ? ManifestDifference.ImageOf(manifest!) : null) ?? EtcdImage.For(topology);
+    }
+
+    /// <summary>Checks whether a manifest outside the kubelet's folder is as new as the topology. It survives kubeadm upgrade.</summary>
+    public static bool IsCurrent(EtcdTopology topology, string manifest)
+    {
+        string image = ManifestDifference.ImageOf(manifest) ?? "";
+        string known = EtcdImage.For(topology);
+        bool isNewer = EtcdImage.VersionIn(known) is { } version && EtcdImage.VersionIn(image) > version;
+        return EtcdImage.AreSame(image, known) || (isNewer && topology.ManagedBy == EtcdManager.Kubeadm);
+    }
+
     /// <summary>Returns the user that a member's etcd runs as. It is root unless a patch changes it.</summary>
     public static UnixUser UserOf(EtcdTopology topology, EtcdMember member)
         => topology.Patches.Count + member.Patches.Count == 0 ? default : EtcdPod.Parse(Write(topology, member))!.User;

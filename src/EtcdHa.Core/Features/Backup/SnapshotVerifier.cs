@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 
@@ -119,7 +120,10 @@ internal static class SnapshotVerifier
             throw new EtcdStagingException(EtcdError.SnapshotAuthEnabled, snapshot.Path);
         }
 
-        if (RestoreRequest.VersionRefusal(topology, snapshot) is { } refusal)
+        string? manifest = topology.ManagedBy == EtcdManager.Kubeadm
+            ? await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.ManifestQuery, cancellationToken)
+            : null;
+        if (RestoreRequest.VersionRefusal(EtcdManifest.ImageOf(topology, manifest), snapshot) is { } refusal)
         {
             throw refusal;
         }

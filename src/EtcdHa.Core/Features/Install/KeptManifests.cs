@@ -1,6 +1,5 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Diagnosis;
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -63,7 +62,8 @@ internal static class KeptManifests
         }
 
         bool isStacked = context.Topology.ManagedBy == EtcdManager.Kubeadm;
-        bool isOwn = current is not null || (isStacked ? IsCurrentManifestOf(after, pod, context.Topology) : mayBeAside(pod));
+        bool isOfNode = pod.Settings.GetValueOrDefault("name") == after.Name && EtcdManifest.IsCurrent(context.Topology, text!);
+        bool isOwn = current is not null || (isStacked ? isOfNode : mayBeAside(pod));
         if (!isOwn)
         {
             return null;
@@ -80,10 +80,6 @@ internal static class KeptManifests
 
         return edited is null ? null : manifest;
     }
-
-    // A manifest that was moved aside survives kubeadm upgrade and kubeadm reset.
-    private static bool IsCurrentManifestOf(EtcdMember member, EtcdPod pod, EtcdTopology topology)
-        => pod.Settings.GetValueOrDefault("name") == member.Name && EtcdImage.AreSame(pod.Image, EtcdImage.For(topology));
 
     private static void Warn(ClusterContext context, EtcdMember member, bool isKept, string manifest)
     {

@@ -1,5 +1,4 @@
 using EtcdHa.Core.Cluster.Quorum;
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -29,7 +28,7 @@ internal sealed class StaticPodComponent : HostComponent
             yield return $"move aside stale data in {target.Topology.DataDirectory}";
         }
 
-        yield return $"write {MemberSteps.ManifestPath} with {EtcdImage.For(target.Topology)}, if necessary";
+        yield return $"write {MemberSteps.ManifestPath} with {target.Image}, if necessary";
     }
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target)

@@ -3,7 +3,6 @@ using System.Text;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Documents.Steps;
@@ -52,7 +51,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await ForEachAsync(state, state.Pending, async (session, target, _, token) =>
         {
             await ImagePuller.PullAsync(session, target, TimeSpan.FromMinutes(10), context.Log, token);
-            EtcdTools tool = await EtcdTools.FindAsync(session, target.Member, EtcdImage.For(target.Topology), "snapshot restore", token);
+            EtcdTools tool = await EtcdTools.FindAsync(session, target.Member, target.Image, "snapshot restore", token);
             if (!tool.CanBumpRevision && !request.MayKeepRevision)
             {
                 throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, target.HostName, tool.Program) { Subject = target.Member };

@@ -89,7 +89,7 @@ internal sealed record RestoreState(
     {
         KeptManifest? manifest = Manifests.GetValueOrDefault(member.Name);
         Version? kept = manifest is not null && ManifestDifference.ImageOf(manifest.Text) is { } image ? EtcdImage.VersionIn(image) : null;
-        Version? after = IsStacked && manifest is not null ? kept : EtcdImage.VersionIn(EtcdImage.For(Desired));
+        Version? after = EtcdImage.VersionIn(EtcdManifest.ImageOf(Desired, manifest?.Text));
         return (kept ?? Hosts[member.Name].Etcd.ManifestVersion, after);
     }
 

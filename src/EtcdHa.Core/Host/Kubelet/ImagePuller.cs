@@ -46,7 +46,7 @@ internal static class ImagePuller
     public static async Task<EtcdHostImage> PullAsync(
         HostSession session, MemberTarget target, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
-        string image = EtcdImage.For(target.Topology);
+        string image = target.Image;
         var warnings = new List<string>();
         KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
         (ImageTool tool, ObservedRuntime? runtime) = Choose(target, facts, warnings);

@@ -30,6 +30,22 @@ public sealed class RestoreDowngradeTests
         Assert.Equal("RestoreWouldDowngrade", request.DataRefusal(facts with { Snapshots = [new(snapshot)] })?.ErrorId);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_topology_from_before_kubeadm_upgrade_does_not_refuse_the_restore_of_a_newer_snapshot(bool isRunning)
+    {
+        ClusterFacts facts = Casebook.Stacked(isRunning ? ModelHost.Healthy : Exited).WithHosts(host => host with
+        {
+            Etcd = host.Etcd with { Manifest = host.Etcd.Manifest!.Replace("3.5.16-0", "3.6.5-0", StringComparison.Ordinal) },
+        });
+        EtcdSnapshot snapshot = facts.Snapshots[0].Content with { ClusterVersion = "3.6.0" };
+        var request = new RestoreRequest(facts.Topology.Members) { SnapshotPath = snapshot.Path, RollsBack = true };
+
+        Assert.Null(request.DataRefusal(facts with { Snapshots = [new(snapshot)] }));
+        Assert.Null(FreshnessRule.OfContent(facts, request));
+    }
+
     [Fact]
     public void The_version_of_the_data_is_read_from_a_database()
     {

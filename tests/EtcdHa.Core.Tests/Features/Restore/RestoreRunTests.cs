@@ -150,6 +150,24 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_stacked_restore_uses_the_image_of_the_nodes_with_a_topology_from_before_their_upgrade_and_resumes_with_it()
+    {
+        await BuildAsync(t => t with { KubernetesVersion = "v1.31.14", ImageTag = "3.5.30-0" });
+        await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
+        Cluster.Topology = Cluster.Topology with { ManagedBy = EtcdManager.Kubeadm, ImageTag = "3.4.23-0" };
+        RestoreRequest source = FromSnapshot with { SkipsHashCheck = true };
+
+        string plan = await PlanAsync(source);
+        Hosts[1].Write(RestoreFails, "");
+        Assert.Equal("build-data", FailedPhase(await RestoreAsync(source)));
+
+        Assert.All(
+            [plan, Hosts[0].Read(RestoreLog), await PlanAsync(source)],
+            text => Assert.Equal(
+                (true, false), (text.Contains("etcd:3.5.30-0", StringComparison.Ordinal), text.Contains("3.4.23", StringComparison.Ordinal))));
+    }
+
+    [Fact]
     public async Task A_snapshot_that_cannot_be_identified_is_refused_unless_its_own_cluster_is_named()
     {
         await BuildAsync();
