@@ -271,6 +271,7 @@ internal sealed class ClusterFactsReader(
             : Task.FromResult(FoundCauses.None);
         PeerChecks? peers = parts.HasFlag(FactParts.Peers) && StatusClient is { } client ? new(facts, client, Limits.Member * 0.6) : null;
         Task<string[]> listening = peers?.ListeningUnlistedAsync(cancellationToken) ?? Task.FromResult<string[]>([]);
+        Task<PeerUrlCheck[]> peerUrls = peers?.PeerUrlsAsync(cancellationToken) ?? Task.FromResult<PeerUrlCheck[]>([]);
         PeerLink[] links = peers is null ? [] : await peers.LinksAsync(cancellationToken);
         EtcdMember[] awaiting = parts.HasFlag(FactParts.Peers) ? AwaitingFirstQuorum(facts) : [];
 
@@ -279,6 +280,7 @@ internal sealed class ClusterFactsReader(
             Hosts = [.. (await explained).Select(h => awaiting.Contains(h.Member) ? h with { IsAwaitingFirstQuorum = true } : h)],
             Comparison = await comparison,
             Links = links,
+            PeerUrls = await peerUrls,
             ListeningUnlisted = await listening,
             Causes = await causes,
         };

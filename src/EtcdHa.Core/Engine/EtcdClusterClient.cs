@@ -3,6 +3,7 @@ using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Certificates;
 using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
@@ -128,17 +129,19 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         return [.. topology.Members.Where((_, i) => EtcdCommandLine.ForcesNewClusterIn(arguments[i]))];
     }
 
-    /// <summary>Checks whether a TLS handshake with a member's peer port succeeds from another member's host.</summary>
+    /// <summary>Checks whether a TLS handshake at a peer URL succeeds from a member's host.</summary>
+    /// <param name="expected">The certificate that must be presented; null for any.</param>
     /// <param name="cancellationToken">Limits the wait.</param>
     /// <returns>Null if the member has accepted the connection, but was too slow for the handshake.</returns>
-    public async Task<bool?> CanReachPeerAsync(EtcdTopology topology, EtcdMember from, EtcdMember to, CancellationToken cancellationToken)
+    public async Task<bool?> CanReachPeerAsync(
+        EtcdTopology topology, EtcdMember from, string peerUrl, PlacedCertificate? expected, CancellationToken cancellationToken)
     {
         var tunneled = new HealthProbe(new EtcdHealthClient(), probe.Route with { Order = RouteOrder.SshOnly });
         try
         {
-            await tunneled.PeerCertificateNotAfterAsync(
-                topology, to, from, await AccessAsync(topology, cancellationToken), cancellationToken);
-            return true;
+            string pem = await tunneled.PeerCertificateAsync(
+                topology, peerUrl, from, await AccessAsync(topology, cancellationToken), cancellationToken);
+            return expected is null || new PlacedCertificate(pem, default).Document?.Sha256 == expected.Document?.Sha256;
         }
         catch (EtcdConnectionException e)
         {

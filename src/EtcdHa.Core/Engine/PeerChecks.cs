@@ -1,5 +1,8 @@
+using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Host.Certificates;
 
 namespace EtcdHa.Core.Engine;
 
@@ -29,7 +32,8 @@ internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient etcd, Tim
                 _ => null,
             };
 
-        Task<bool?> ReachesAsync(EtcdMember from, EtcdMember to) => CanReachAsync(facts.Topology, from, to, cancellationToken);
+        Task<bool?> ReachesAsync(EtcdMember from, EtcdMember to)
+            => CanReachAsync(from, to.PeerUrl(facts.Topology), null, cancellationToken);
     }
 
     /// <inheritdoc cref="ClusterFacts.ListeningUnlisted"/>
@@ -51,15 +55,50 @@ internal sealed class PeerChecks(ClusterFacts facts, EtcdClusterClient etcd, Tim
                 return null;
             }
 
-            EtcdMember peer = new(url.Host, url.Host) { PeerPort = url.Port };
-            return await CanReachAsync(facts.Topology with { ExtraArgs = [] }, from, peer, cancellationToken) == true ? entry.Id : null;
+            return await CanReachAsync(from, $"{url}", null, cancellationToken) == true ? entry.Id : null;
         }
     }
 
-    private async Task<bool?> CanReachAsync(EtcdTopology topology, EtcdMember from, EtcdMember to, CancellationToken cancellationToken)
+    /// <inheritdoc cref="ClusterFacts.PeerUrls"/>
+    public Task<PeerUrlCheck[]> PeerUrlsAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        from host in facts.OwnHosts
+        let entry = facts.EntryAt(host.Member)
+        where entry is not null && !entry.PeerUrls.Contains(host.Member.PeerUrl(facts.Topology))
+        select CheckUrlsAsync(host, entry, cancellationToken));
+
+    private async Task<PeerUrlCheck> CheckUrlsAsync(HostFacts host, EtcdClusterMember entry, CancellationToken cancellationToken)
     {
+        EtcdMember member = host.Member;
+        if (host.Certificates.GetValueOrDefault(KubeadmCertificates.PeerName) is not { Document: not null } own)
+        {
+            return new(member, ListedLeads: null, OwnLeads: null);
+        }
+
+        // The member may present the same certificate on its client port.
+        int clientPort = member.EffectiveClientPort(facts.Topology);
+        IEnumerable<MemberUrl> urls = entry.ParsedPeerUrls.Where(url => url.IsRoutable && url.Port != clientPort);
+        EtcdMember from = facts.OwnHosts.Select(other => other.Member).Where(facts.IsHealthy).FirstOrDefault(m => m != member) ?? member;
+        bool? ownLeads = await CanReachAsync(from, member.PeerUrl(facts.Topology), own, cancellationToken);
+        bool?[] listed =
+            await Task.WhenAll(urls.Take(MostHosts.MaxAddresses).Select(url => CanReachAsync(from, $"{url}", own, cancellationToken)));
+        if (listed.Contains(true))
+        {
+            return new(member, ListedLeads: true, ownLeads);
+        }
+
+        // If the member's own URL fails too, etcd may be down, or the host may forbid SSH tunnels.
+        return new(member, ownLeads == true && !listed.Contains(null) ? false : null, ownLeads);
+    }
+
+    private async Task<bool?> CanReachAsync(EtcdMember from, string url, PlacedCertificate? expected, CancellationToken cancellationToken)
+    {
+        if (!url.StartsWith("https:", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);
-        return await FactLimits.OrAsync(etcd.CanReachPeerAsync(topology, from, to, limit.Token), _ => null);
+        return await FactLimits.OrAsync(etcd.CanReachPeerAsync(facts.Topology, from, url, expected, limit.Token), _ => null);
     }
 }

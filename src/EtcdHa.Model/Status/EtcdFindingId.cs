@@ -87,6 +87,9 @@ public enum EtcdFindingId
     /// <summary>The member is in the cluster but not in the topology.</summary>
     MemberNotInTopology,
 
+    /// <summary>etcd's member list has another peer URL for the member than its host, such as a loopback URL.</summary>
+    PeerUrlDiffers,
+
     /// <summary>The member has not applied 5000 or more Raft entries.</summary>
     MemberLagging,
 

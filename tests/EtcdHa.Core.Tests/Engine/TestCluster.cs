@@ -244,7 +244,10 @@ internal sealed class TestCluster : IAsyncDisposable
     private sealed class Connector(TestCluster cluster) : ISshConnector
     {
         public Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
-            => cluster[cluster.Topology.Members.First(m => m.Address == target.HostName).Name].Connector
-                .ConnectAsync(target, cancellationToken);
+        {
+            EtcdMember member = cluster.Topology.Members.FirstOrDefault(m => m.Address == target.HostName)
+                ?? throw new EtcdSshException(EtcdError.SshHostUnreachable, target.HostName, "no route to host");
+            return cluster[member.Name].Connector.ConnectAsync(target, cancellationToken);
+        }
     }
 }

@@ -40,6 +40,7 @@ internal static class ClusterDiagnosis
         DataFindings.OfConsistency,
         CertificateFindings.OfRefusedClient,
         QuorumFindings.OfQuorumLoss,
+        PeerUrlFindings.Of,
         MemberFindings.Of,
         QuorumFindings.OfWrites,
         QuorumFindings.OfFaultTolerance,

@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
-using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;

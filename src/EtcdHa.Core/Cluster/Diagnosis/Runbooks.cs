@@ -34,6 +34,7 @@ internal static class Runbooks
         [MemberNotJoined] = new("AddRemoveMember"),
         [MemberNotInCluster] = new("AddRemoveMember"),
         [MemberNotInTopology] = new("AddRemoveMember"),
+        [PeerUrlDiffers] = new("Troubleshooting"),
         [MemberLagging] = new("CheckHealth"),
         [MemberDataLost] = new("ReplaceHost", Stacked: "RescueStackedCluster"),
         [MemberDataUnavailable] = new("HostMaintenance"),

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
@@ -9,13 +10,31 @@ namespace EtcdHa.Core.Cluster.Etcd;
 internal sealed record EtcdClusterMember(
     string Id, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, bool IsLearner)
 {
-    /// <summary>The peer URL of a member that was started or restored without the cluster flags.</summary>
-    public const string DefaultPeerUrl = "http://localhost:2380";
+    public IEnumerable<MemberUrl> ParsedPeerUrls => PeerUrls.Select(MemberUrl.Parse).OfType<MemberUrl>();
 
-    public bool HasDefaultUrl => PeerUrls is [DefaultPeerUrl];
+    /// <summary>False after a restore without the cluster flags, and for the first node of an old kubeadm.</summary>
+    public bool HasRoutableUrl => ParsedPeerUrls.Any(url => url.IsRoutable);
 
-    /// <summary>The host in the first peer URL; null if that URL is invalid.</summary>
-    public string? Host => PeerUrls is [var url, ..] ? MemberUrl.Parse(url)?.Host : null;
+    /// <summary>The URL at which to look for the member; null if the entry does not show its host.</summary>
+    public MemberUrl? Url => GuessedUrl ?? ParsedPeerUrls.FirstOrDefault(url => url.IsRoutable) ?? UrlAtClientHost;
+
+    /// <summary>Where an import looks for the host instead of at the listed peer URLs; null if it has no reason to.</summary>
+    public MemberUrl? GuessedUrl { get; init; }
+
+    public string? Host => Url?.Host;
+
+    /// <summary>The usual peer URL of the host in the client URLs. Unlike the peer URLs, they are updated at each start.</summary>
+    public MemberUrl? UrlAtClientHost => ClientUrls.Select(MemberUrl.Parse).FirstOrDefault(url => url is { IsRoutable: true }) is { } client
+        ? new("https", client.Host, ParsedPeerUrls.FirstOrDefault()?.Port ?? 2380)
+        : null;
+
+    /// <summary>Checks whether the member's last start had other client URLs than these settings, as after a move to a new host.</summary>
+    public bool HasStartedElsewhere(EtcdCommandLine settings)
+    {
+        MemberUrl[] advertised = [.. EtcdUrls.Parse(settings[EtcdUrls.AdvertiseClientFlag])];
+        MemberUrl[] published = [.. ClientUrls.SelectMany(EtcdUrls.Parse)];
+        return advertised.Length > 0 && published.Length > 0 && !advertised.Intersect(published).Any();
+    }
 
     /// <summary>Returns an entry without an ID.</summary>
     public static EtcdClusterMember At(string name, string peerUrl) => new("", name, [peerUrl], [], IsLearner: false);

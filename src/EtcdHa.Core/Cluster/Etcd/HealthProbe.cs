@@ -164,11 +164,19 @@ internal sealed class HealthProbe(IEtcdHealthClient client, EtcdRoute route)
     public async Task<DateTimeOffset> PeerCertificateNotAfterAsync(
         EtcdTopology topology, EtcdMember member, EtcdMember via, EtcdAccess access, CancellationToken cancellationToken)
     {
-        // The peer port is often closed to the workstation although the client port is open. That is no reason to log in.
-        await using EtcdPath path = (route with { FallsBack = false }).To(topology, via, new(member.PeerUrl(topology)));
-        string pem = await ServedCertificate.ReadAsync(path.Endpoint, access.Credentials, cancellationToken);
+        string pem = await PeerCertificateAsync(topology, member.PeerUrl(topology), via, access, cancellationToken);
         using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
         return certificate.NotAfter.ToUniversalTime();
+    }
+
+    /// <summary>Returns the certificate at a peer URL, as PEM.</summary>
+    /// <exception cref="EtcdConnectionException">No certificate was presented before the cancellation.</exception>
+    public async Task<string> PeerCertificateAsync(
+        EtcdTopology topology, string peerUrl, EtcdMember via, EtcdAccess access, CancellationToken cancellationToken)
+    {
+        // The peer port is often closed to the workstation although the client port is open. That is no reason to log in.
+        await using EtcdPath path = (route with { FallsBack = false }).To(topology, via, new(peerUrl));
+        return await ServedCertificate.ReadAsync(path.Endpoint, access.Credentials, cancellationToken);
     }
 
     /// <summary>Returns a member's command-line arguments; empty if the member does not report them in time.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using EtcdHa.Core.Cluster.Diagnosis;
 using EtcdHa.Core.Cluster.Safety;
@@ -200,12 +199,6 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
         string[] certificates = ["etcd/server", "etcd/peer", KubeadmNode.ApiServerName];
         string files = $"{KubeadmNode.Folder}/*.conf {EtcdTopology.DefaultManifestDirectory}/*.yaml /var/lib/kubelet/kubeadm-flags.env "
             + "/etc/default/kubelet /etc/sysconfig/kubelet";
-
-        // The host has no etcdctl, and root must not run the container's. etcd's JSON API takes the ID as a decimal number.
-        string id = facts.HostOf(member)?.Etcd.DataIds?.MemberId.ToString(CultureInfo.InvariantCulture) ?? "<decimal member ID>";
-        string url = $"{moved.ListenClientUrl(topology)}/{(IsEtcdBefore(topology, new(3, 4)) ? "v3beta" : "v3")}/cluster/member/update";
-        string update = $$"""{"ID":"{{id}}","peerURLs":["{{moved.PeerUrl(topology)}}"]}""";
-        string curl = $"curl -gfsS --noproxy '*' --retry 60 --retry-delay 2 --retry-connrefused {TlsOptions(topology, member)}";
         return Message.Join(
             Step(
                 $"On {member}, save a copy of the configuration, and put the new address in the certificates and all other files:",
@@ -223,7 +216,7 @@ internal sealed class KubeadmInstructions(ClusterFacts facts)
             Step(
                 Effect.ChangesCluster | Effect.ChangesObjects,
                 $"Then, on {member}, update etcd's member list and the ConfigMaps. These commands wait for etcd and the API server:",
-                $"{curl} -d {Word(update)} {Word(url)}",
+                UpdateMember(topology, moved, facts.HostOf(member)?.MemberId, moved.PeerUrl(topology)),
                 AwaitApiServer,
                 Shell("for map in kube-system/kubeadm-config kube-system/kube-proxy kube-public/cluster-info; do "
                     + $"text=$({Kubectl} -n ${{map%/*}} get configmap ${{map#*/}} -o yaml) || continue; "

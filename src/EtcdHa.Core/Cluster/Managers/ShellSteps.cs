@@ -1,3 +1,4 @@
+using System.Globalization;
 using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
@@ -85,6 +86,23 @@ internal static class ShellSteps
 
     public static Message RemoveMember(EtcdTopology topology, EtcdMember healthy, string id)
         => Step(Effect.ChangesCluster, $"On {healthy}, run:", $"{Etcdctl(topology, healthy)} member remove {id}");
+
+    /// <summary>Returns the command that sets a member's peer URL. It runs on the endpoint's host.</summary>
+    /// <param name="id">Null if the operator must supply it.</param>
+    public static string UpdateMember(EtcdTopology topology, EtcdMember endpoint, string? id, string peerUrl)
+    {
+        if (topology.ManagedBy == EtcdManager.Systemd)
+        {
+            return $"{Etcdctl(topology, endpoint)} member update {id ?? "<member ID>"} --peer-urls {PosixShell.Word(peerUrl)}";
+        }
+
+        // The host has no etcdctl, and root must not run the container's. etcd's JSON API takes the ID as a decimal number.
+        string number = id is null ? "<decimal member ID>" : Convert.ToUInt64(id, 16).ToString(CultureInfo.InvariantCulture);
+        string url = $"{endpoint.ListenClientUrl(topology)}/{(IsEtcdBefore(topology, new(3, 4)) ? "v3beta" : "v3")}/cluster/member/update";
+        string update = $$"""{"ID":"{{number}}","peerURLs":["{{peerUrl}}"]}""";
+        return $"curl -gfsS --noproxy '*' --retry 60 --retry-delay 2 --retry-connrefused {TlsOptions(topology, endpoint)} "
+            + $"-d {PosixShell.Word(update)} {PosixShell.Word(url)}";
+    }
 
     /// <summary>False if the topology's etcd version is unknown.</summary>
     public static bool IsEtcdBefore(EtcdTopology topology, Version version)

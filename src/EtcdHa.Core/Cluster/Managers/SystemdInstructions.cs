@@ -41,7 +41,7 @@ internal sealed class SystemdInstructions(ClusterFacts facts)
         ChangeMemberRequest change => Message.Join(
             Step(
                 Effect.ChangesCluster, $"On {change.Member}, update the member list:",
-                $"{Etcdctl(change.Member)} member update {IdOf(change.Member)} --peer-urls {Word(change.Changed.PeerUrl(Topology))}"),
+                UpdateMember(Topology, change.Member, IdOf(change.Member), change.Changed.PeerUrl(Topology))),
             ChangeSettings([change.Member], "Then change the name or the URLs, and issue certificates for a new address.")),
         { Operation: ClusterOperation.RenewCertificates or ClusterOperation.CopyFiles or ClusterOperation.ReplaceFiles }
             => Message.Join(request.Targets.Select(Renew)),

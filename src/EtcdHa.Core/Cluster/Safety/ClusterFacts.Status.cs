@@ -63,6 +63,9 @@ internal sealed partial record ClusterFacts
     /// <summary>The connection of each pair of healthy followers whose hosts were inspected.</summary>
     public IReadOnlyList<PeerLink> Links { get; init; } = [];
 
+    /// <summary>The inspected members whose peer URLs in the member list are not those of the topology.</summary>
+    public IReadOnlyList<PeerUrlCheck> PeerUrls { get; init; } = [];
+
     /// <summary>The IDs of the members outside the topology that have never started, but answer on their peer ports.</summary>
     public IReadOnlyList<string> ListeningUnlisted { get; init; } = [];
 

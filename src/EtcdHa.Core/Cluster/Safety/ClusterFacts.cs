@@ -137,10 +137,10 @@ internal sealed partial record ClusterFacts(
             ? $"recorded only on {string.Join(", ", claim.Hosts.Select(host => host.Member))}"
             : null;
 
-    /// <summary>Returns the member list entry that has a member's peer URL; null if there is none.</summary>
+    /// <summary>Returns the member list entry that has a member's peer URL, or only a wrong one; null if there is none.</summary>
     public EtcdClusterMember? EntryAt(EtcdMember member)
         => MemberList?.FirstOrDefault(entry => entry.PeerUrls.Contains(member.PeerUrl(Topology)))
-            ?? (MemberList is [{ HasDefaultUrl: true } alone] && alone.Name == member.Name ? alone : null);
+            ?? MemberList?.FirstOrDefault(entry => entry.Name == member.Name && (!entry.HasRoutableUrl || IsOnOwnHost(member, entry)));
 
     public Ownership OwnerOf(HostFacts host)
     {
@@ -176,6 +176,20 @@ internal sealed partial record ClusterFacts(
 
     /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
     public bool? TrustsStagedCa(HostFacts host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
+
+    // Otherwise the member has moved, or is being moved, and the topology is out of date.
+    private bool IsOnOwnHost(EtcdMember member, EtcdClusterMember entry)
+    {
+        if (HostOf(member) is not { Etcd.Settings: { } settings } host || host.MemberId != entry.Id)
+        {
+            return false;
+        }
+
+        // MemberList has the endpoints that were checked instead of the published client URLs.
+        EtcdClusterMember published = View.Sides.SelectMany(side => side.List ?? []).FirstOrDefault(one => one.Id == entry.Id) ?? entry;
+        bool isMoving = Hosts.SelectMany(other => other.Operations).OfType<MemberChangeRecord>().Any(c => c.Member == member.Name);
+        return $"{new PeerSettings(settings).Url}" == member.PeerUrl(Topology) && !published.HasStartedElsewhere(settings) && !isMoving;
+    }
 
     private HostRole FindRole(HostFacts host)
     {

@@ -50,8 +50,8 @@ internal sealed record MemberListEvidence(string Source, int Listed)
     /// <summary>Whether the source has no readable data, so that the list is from its flags.</summary>
     public bool IsFromFlags { get; init; }
 
-    /// <summary>Whether the only entry has etcd's default peer URL, although the source listens on another.</summary>
-    public bool HasDefaultUrl { get; init; }
+    /// <summary>Whether the only entry has a loopback peer URL, although the source listens on another.</summary>
+    public bool HasLoopbackUrl { get; init; }
 
     /// <summary>Whether the source has bootstrapped, and has none of the cluster's data.</summary>
     public bool IsEmpty { get; init; }

@@ -79,7 +79,7 @@ internal sealed record MemberListVerdict(MemberListDoubt Doubts, string? Reason,
     {
         { IsFromFlags: true }
             => $"{seen.Source} has no readable data, and its --initial-cluster flag does not list members that joined later",
-        { HasDefaultUrl: true } => $"the data on {seen.Source} was restored without --initial-cluster",
+        { HasLoopbackUrl: true } => $"{seen.Source} lists only itself, with a loopback URL, as after a restore without --initial-cluster",
         { IsEmpty: true } => $"etcd on {seen.Source} has started without data, so it knows only the members in its flags",
         { HearsOtherLeader: true } => $"{seen.Source} has heard from a leader that it does not list",
         { StoredOthers: { } others } => $"the data on the hosts also lists {others}",

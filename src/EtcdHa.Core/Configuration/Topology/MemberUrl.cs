@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Configuration.Topology;
@@ -13,6 +14,9 @@ internal sealed partial record MemberUrl(string Scheme, string Host, int Port)
 
     /// <summary>Whether the URL works only on the machine that listens on it.</summary>
     public bool IsLocal => IsLocalHost(Host);
+
+    /// <summary>Whether the URL can lead from one host to another. Debian gives a host's own name the address 127.0.1.1.</summary>
+    public bool IsRoutable => !IsLocal && !(IpLiteral.TryParse(Host, out IPAddress address) && IPAddress.IsLoopback(address));
 
     /// <summary>Checks whether a name or an address means a different machine on each host.</summary>
     public static bool IsLocalHost(string host) => host is "0.0.0.0" or "::" or "127.0.0.1" or "::1" or "localhost";

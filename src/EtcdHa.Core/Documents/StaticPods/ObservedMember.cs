@@ -2,7 +2,7 @@ namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>A member of a running cluster, as reported by etcd's member list and by the member's host.</summary>
 /// <param name="Source">The manifest's location, for messages.</param>
-/// <param name="PeerUrls">The peer URLs in etcd's member list.</param>
+/// <param name="PeerUrls">The peer URLs that the host confirms.</param>
 /// <param name="ClientUrls">The advertised client URLs in etcd's member list.</param>
 /// <param name="Manifest">The text of the member's static pod manifest.</param>
 internal sealed record ObservedMember(

@@ -141,12 +141,82 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
         ];
     }
 
-    /// <summary>
-    /// Returns the entries that have a name. If a member has never started, or two have the same name, the hosts at their peer URLs supply
-    /// the names. The status can then find out why a join has failed.
-    /// </summary>
-    protected async Task<EtcdClusterMember[]> NamedAsync(IReadOnlyList<EtcdClusterMember> entries, CancellationToken cancellationToken)
+    /// <summary>Replaces the listed peer URLs with the host's own, unless the host confirms that they lead to the member.</summary>
+    protected async Task<FoundMember> WithUrlOfHostAsync(FoundMember member, CancellationToken cancellationToken)
     {
+        if (member.Host is not { } host)
+        {
+            return WithUrls([UrlOf(member.Entry) with { Scheme = "https" }]);
+        }
+
+        // An interrupted move has updated the member list, but not yet the host.
+        bool isMoving = Survey.Hosts.SelectMany(h => h.Operations).OfType<MemberChangeRecord>().Any(c => c.Member == member.Entry.Name);
+        if (host.Peers.Url is not { } own || isMoving)
+        {
+            return WithUrls([UrlOf(member.Entry)]);
+        }
+
+        List<MemberUrl> confirmed = [];
+        foreach (MemberUrl url in member.Entry.ParsedPeerUrls.Where(url => url is { Scheme: "https", IsRoutable: true }).Distinct())
+        {
+            if (host.Peers.Advertised.Contains(url) || await ListensAtAsync(url))
+            {
+                confirmed.Add(url);
+            }
+        }
+
+        return WithUrls(confirmed.Count > 0 ? confirmed : [own]);
+
+        FoundMember WithUrls(List<MemberUrl> urls)
+            => member with { Entry = member.Entry with { PeerUrls = [.. urls.Select(url => $"{url}")], GuessedUrl = null } };
+
+        async Task<bool> ListensAtAsync(MemberUrl url)
+        {
+            string? address = url.Host;
+            if (!url.IsAddress)
+            {
+                address = host.Via.IsAt(url.Host) && own.IsAddress ? own.Host : await ResolveAsync(url.Host, host, cancellationToken);
+            }
+
+            return address is not null && host.Peers.ListensAt(url with { Host = address }, host.Via.Address);
+        }
+    }
+
+    /// <summary>Returns the entry with a URL at which to look for its host; null if nothing shows that host.</summary>
+    protected EtcdClusterMember? Located(EtcdClusterMember entry)
+    {
+        if (entry.HasRoutableUrl)
+        {
+            return entry;
+        }
+
+        string? url = Given.Members.FirstOrDefault(m => m.Name == entry.Name)?.PeerUrl(Given) ?? entry.Url?.ToString()
+            ?? Survey.Hosts.FirstOrDefault(host => host.EffectiveName == entry.Name)?.PeerUrl;
+        return url is null ? null : entry with { GuessedUrl = MemberUrl.Parse(url) };
+    }
+
+    /// <exception cref="EtcdTopologyException"><c>MemberNameDuplicate</c>.</exception>
+    protected static void RequireDistinctNames(FoundMember[] members)
+    {
+        if (members.GroupBy(member => member.Entry.Name).FirstOrDefault(same => same.Count() > 1) is { } shared)
+        {
+            throw new EtcdTopologyException(EtcdError.MemberNameDuplicate, shared.Key);
+        }
+    }
+
+    /// <summary>
+    /// Returns the entries that have a name and an address. If a member has never started, or two have the same name, the hosts at
+    /// their peer URLs supply the names. The status can then find out why a join has failed.
+    /// </summary>
+    protected async Task<EtcdClusterMember[]> NamedAsync(IReadOnlyList<EtcdClusterMember> listed, CancellationToken cancellationToken)
+    {
+        EtcdClusterMember[] entries = [.. listed.Select(Located).OfType<EtcdClusterMember>()];
+        foreach (EtcdClusterMember lost in listed.Where(entry => Located(entry) is null))
+        {
+            Warnings.Add($"The topology does not list the member {TerminalText.Line(lost.Name is "" ? lost.Id : lost.Name)}, because none "
+                + "of its URLs shows its host. If you know that host, import the cluster from there.");
+        }
+
         EtcdClusterMember[] unclear =
             [.. entries.Where(entry => entry.Name.Length == 0 || entries.Count(other => other.Name == entry.Name) > 1)];
         await Survey.InspectAsync(unclear.Select(entry => GuessHost(entry with { Name = UrlOf(entry).Host })), cancellationToken);
@@ -162,14 +232,14 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
 
             string reason = Survey.FailureAt(UrlOf(entry).Host)?.Message ?? "Its host is not configured as that member.";
             Warnings.Add(
-                $"Member {entry.Id} at {entry.PeerUrls[0]} was added but never started, and the topology does not list it. {reason}");
+                $"Member {entry.Id} at {UrlOf(entry)} was added but never started, and the topology does not list it. {reason}");
         }
 
         return [.. named];
 
         string? NameOnHost(EtcdClusterMember entry)
         {
-            SurveyedHost? host = Survey.Hosts.FirstOrDefault(one => IsAt(one.Via, entry) && one.PeerUrl == entry.PeerUrls[0]);
+            SurveyedHost? host = Survey.Hosts.FirstOrDefault(one => IsAt(one.Via, entry) && one.PeerUrl == $"{UrlOf(entry)}");
 
             // Another cluster may have taken over the address of a member that never started.
             bool isReused = entry.Name.Length == 0 && (host?.MemberId ?? entry.Id) != entry.Id;
@@ -212,8 +282,8 @@ internal abstract class ClusterImporter(ClusterContext context, ClusterSurvey su
 
     protected static string? Sha256Of(string? ca) => ca is null ? null : new PlacedCertificate(ca, default).Document?.Sha256;
 
-    protected static MemberUrl UrlOf(EtcdClusterMember entry) => MemberUrl.Parse(entry.PeerUrls[0])
-        ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, entry.PeerUrls[0]);
+    protected static MemberUrl UrlOf(EtcdClusterMember entry) => entry.Url ?? entry.ParsedPeerUrls.FirstOrDefault()
+        ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberAddressUnknown, entry.Name, string.Join(',', entry.PeerUrls));
 
     protected static bool IsAt(EtcdMember member, EtcdClusterMember entry) => member.IsAt(UrlOf(entry).Host);
 }

@@ -49,12 +49,22 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             : ClusterRecognition.WithoutData(stale, known, Survey.Hosts)) ?? throw NotFound();
         (IReadOnlyList<EtcdClusterMember> agreed, bool isFromEtcd) = await AgreedMembersAsync(cluster, cancellationToken);
         FoundMember[] listed = await FindHostsAsync(agreed, entry => HostByIdentity(entry, agreed, cluster.Id), cancellationToken);
+        for (int i = 0; i < listed.Length; i++)
+        {
+            // The old host of a member that has moved may still have its data and its manifest.
+            if (listed[i].Host is not { } host || !listed[i].Entry.HasStartedElsewhere(host.Settings))
+            {
+                listed[i] = await WithUrlOfHostAsync(listed[i], cancellationToken);
+            }
+        }
+
         FoundMember[] members =
         [
             .. await Task.WhenAll(listed.Select(member => FollowNameAsync(member, cluster.Id, cancellationToken))),
             .. await UnremovedAsync(listed, known, cancellationToken),
         ];
         RefuseDeclinedHosts(members);
+        RequireDistinctNames(members);
         EtcdClusterMember[] entries = [.. members.Select(m => m.Entry)];
 
         EtcdTopology found = Given with
@@ -298,7 +308,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
         SurveyedHost[] candidates =
             [.. witnesses.Where(h => IsAt(h.Via, entry) || !entries.Any(e => IsAt(h.Via, e))).OrderBy(h => !IsAt(h.Via, entry))];
         return candidates.FirstOrDefault(h => h.MemberId == entry.Id)
-            ?? candidates.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
+            ?? candidates.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == $"{UrlOf(entry)}")
             ?? Survey.Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && IsConfiguredAsEntry(h) && TrustsClusterCa(h));
 
         // During a restore, a host has the cluster's data, but may have no file that names its member.
@@ -326,21 +336,21 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             await Survey.QueryRunningAsync(hosts, Survey.ListAsync, cancellationToken);
         IReadOnlyList<EtcdClusterMember>? listed = MostHosts.Say(
             answers.Values.OrderByDescending(list => list.Count),
-            list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)),
+            list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.Url}").Order(StringComparer.Ordinal)),
             Given.Members.Count)?.Hosts[0];
-        if (listed is null)
+        if (listed is null or [])
         {
             Warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
             return (configured, false);
         }
 
-        // A member that was restored without the cluster flags does not know its own peer URL.
-        if (listed is [{ HasDefaultUrl: true }])
+        // A member that was restored without the cluster flags has forgotten the others.
+        if (listed is [{ HasRoutableUrl: false }])
         {
             return (configured, false);
         }
 
-        int common = listed.Count(entry => configured.Any(known => known.PeerUrls[0] == entry.PeerUrls[0]));
+        int common = listed.Count(entry => configured.Any(known => known.Url == entry.Url));
         ClusterHistory history = new ClusterHistory(new(cluster.Uid)).With("a host", hosts.SelectMany(host => host.Records));
         bool hasBreak = common < Math.Max(listed.Count, configured.Count)
             && history.BreakOf(cluster.Id, await Survey.QueryRunningAsync(hosts, Survey.ReadUidAsync, cancellationToken)) is not null;
@@ -352,9 +362,10 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
 
         // A member that has never started has no name in etcd's member list, but the topology may have one for its address.
         EtcdClusterMember[] named = await NamedAsync(
-            [.. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = Given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" })],
-            cancellationToken);
+            [.. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = NameAt(e.Host) })], cancellationToken);
         return ([.. named.OrderBy(e => configured.TakeWhile(c => c.Name != e.Name).Count())], true);
+
+        string NameAt(string? host) => Given.Members.FirstOrDefault(m => host is not null && m.IsAt(host))?.Name ?? "";
     }
 
     // The main source is initial-cluster in kubeadmcfg.yaml, which EtcdHa keeps up to date on every host. A manifest supplies only its own
@@ -371,7 +382,7 @@ internal sealed class ClusterRefresh(ClusterContext context, IEtcdHealthClient e
             entries.Insert(index < 0 ? entries.Count : index, EtcdClusterMember.At(host.Name!, host.PeerUrl!));
         }
 
-        return entries;
+        return [.. entries.Select(Located).OfType<EtcdClusterMember>()];
     }
 
     private async Task<SurveyedCluster[]> ClustersAsync(string? knownUid, CancellationToken cancellationToken)

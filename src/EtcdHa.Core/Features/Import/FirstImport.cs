@@ -34,14 +34,21 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
         FoundList list = await search.FindAsync(NamedMembers(start), Warnings.Add, cancellationToken);
         bool isAnswering = search.IsAnswering;
         EtcdClusterMember[] entries = await NamedAsync(list.Entries, cancellationToken);
-        FoundMember[] members = await FindHostsAsync(entries, entry => HostByName(entry, start, list), cancellationToken);
+        FoundMember[] members = await MembersAsync(entries, start, list, cancellationToken);
+        RequireDistinctNames(members);
         if (!AcceptsAbsent(members, start, list))
         {
             return null;
         }
 
+        if (members.All(member => member.Host is null))
+        {
+            throw new EtcdClusterException(EtcdError.MemberHostsNotFound, start.HostName, start.EffectiveName, list.Source);
+        }
+
         for (int i = 0; i < members.Length; i++)
         {
+            members[i] = await WithUrlOfHostAsync(members[i], cancellationToken);
             if (UrlOf(members[i].Entry) is { IsAddress: false } url)
             {
                 members[i] = members[i] with { Address = await ResolveAsync(url.Host, start, cancellationToken) };
@@ -122,6 +129,20 @@ internal sealed class FirstImport(ClusterContext context, IEtcdHealthClient etcd
                 odd => $"The {setting} of {odd.EffectiveName} was not imported, because other hosts have another one.") ?? []]);
             return claim;
         }
+    }
+
+    // If a peer URL does not lead to the member's host, its client URL may.
+    private async Task<FoundMember[]> MembersAsync(
+        EtcdClusterMember[] entries, SurveyedHost start, FoundList list, CancellationToken cancellationToken)
+    {
+        FoundMember[] members = await FindHostsAsync(entries, HostOf, cancellationToken);
+        FoundMember[] again = await FindHostsAsync([.. members.Select(AtClientHost)], HostOf, cancellationToken);
+        return [.. members.Zip(again, (first, second) => second.Host is null ? first : second)];
+
+        SurveyedHost? HostOf(EtcdClusterMember entry) => HostByName(entry, start, list);
+
+        static EtcdClusterMember AtClientHost(FoundMember member)
+            => member is { Host: null, Entry.UrlAtClientHost: { } url } ? member.Entry with { GuessedUrl = url } : member.Entry;
     }
 
     // Copies of the key on other hosts are reported later, as drift.

@@ -34,7 +34,7 @@ internal sealed class MemberSearch(
     /// <summary>Whether the etcd on the start host has returned a member list.</summary>
     public bool IsAnswering => _failure is null;
 
-    private MemberUrl OwnUrl => MemberUrl.Parse(start.PeerUrl ?? "") ?? MemberUrl.Parse(EtcdClusterMember.DefaultPeerUrl)!;
+    private MemberUrl OwnUrl => MemberUrl.Parse(start.PeerUrl ?? "") ?? new("http", "localhost", 2380);
 
     /// <param name="named">The members that the operator's topology, or an earlier guess, names.</param>
     /// <exception cref="EtcdHaException">etcd does not answer, and no file names the host's member.</exception>
@@ -90,7 +90,7 @@ internal sealed class MemberSearch(
 
     private string? Warning(FoundList found, bool isOwn)
     {
-        string names = string.Join(", ", found.Entries.Select(entry => $"{entry.Name} ({entry.Host})"));
+        string names = string.Join(", ", found.Entries.Select(entry => $"{entry.Name} ({entry.Host ?? "no address"})"));
         string? warning = found switch
         {
             { Doubt: { } doubt } => $"The member list is a guess, because {doubt}. It has: {names}. "
@@ -122,12 +122,12 @@ internal sealed class MemberSearch(
             };
         }
 
-        if (list.Entries is [{ HasDefaultUrl: true } alone] && !OwnUrl.IsLocal)
+        if (list.Entries is [{ HasRoutableUrl: false } alone] && OwnUrl.IsRoutable)
         {
             return list with
             {
                 Entries = [alone with { Name = start.EffectiveName, PeerUrls = [start.PeerUrl!] }],
-                Evidence = Seen(listed: 1) with { HasDefaultUrl = true },
+                Evidence = Seen(listed: 1) with { HasLoopbackUrl = true },
             };
         }
 
@@ -170,7 +170,8 @@ internal sealed class MemberSearch(
         return lists.Where(list => list.Entries.Count > 1 && (list.Entries.Any(IsOfStart) ? IsBetter(list) : HasRemovedStart(list)))
             .MaxBy(list => (list.HasQuorum, list.Entries.Count));
 
-        bool IsOfStart(EtcdClusterMember entry) => IsStart(entry.Host) && (entry.Name.Length == 0 || entry.Name == start.EffectiveName);
+        bool IsOfStart(EtcdClusterMember entry) => (IsStart(entry.Host) || IsStart(entry.UrlAtClientHost?.Host))
+            && (entry.Name.Length == 0 || entry.Name == start.EffectiveName);
 
         bool IsBetter(FoundList list)
             => own.Doubt is not null || list.Entries.Count > own.Entries.Count || (list.HasQuorum && !IsAnswering);
@@ -207,19 +208,16 @@ internal sealed class MemberSearch(
             from answer in answers
             let host = answer.Health.Member!.Address
             where answer.Members.Count == 1 && (start.ManagedBy == EtcdManager.Kubeadm || expected.Contains(host))
-            let entry = answer.Members[0]
-            select entry.HasDefaultUrl ? entry with { PeerUrls = [(OwnUrl with { Host = host }).ToString()] } : entry);
+            select answer.Members[0]);
         own = own with { Evidence = own.Evidence with { SeparatePeer = alone.FirstOrDefault()?.Name } };
-        return own.Doubt is null ? own : own with
-        {
-            Entries = [.. own.Entries.Concat(alone).Concat(configured).DistinctBy(entry => entry.Host).DistinctBy(entry => entry.Name)],
-        };
+        IEnumerable<EtcdClusterMember> all = own.Entries.Concat(alone).Concat(configured).OrderBy(entry => entry.Host is null);
+        return own.Doubt is null ? own : own with { Entries = [.. all.DistinctBy(e => e.Host ?? e.Name).DistinctBy(e => e.Name)] };
     }
 
     private MemberListEvidence Seen(int listed) => new(start.HostName, listed);
 
     private EtcdClusterMember[] Others(IEnumerable<EtcdClusterMember> entries)
-        => [.. entries.Where(entry => entry.Host is { } host && !IsStart(host) && !MemberUrl.IsLocalHost(host)).DistinctBy(e => e.Host)];
+        => [.. entries.Where(entry => entry.Host is { } host && !IsStart(host)).DistinctBy(e => e.Host)];
 
     private bool IsStart(string? host) => host == OwnUrl.Host || start.ClientUrls.Any(url => !url.IsLocal && url.Host == host);
 }

@@ -67,7 +67,7 @@ internal sealed class StartSearch(
         var probe = new PeerProbe(context, etcd, Named, credentials);
         PeerAnswer?[] answers = await Task.WhenAll(urls.Select(url => probe.AskAsync(url.Host, url.Port, cancellationToken)));
         IEnumerable<EtcdClusterMember> entries = Array.Find(answers, answer => answer?.Members.Count > 0)?.Members
-            .Where(entry => entry.Name.Length > 0 && !entry.HasDefaultUrl).ToArray() is [_, ..] listed
+            .Where(entry => entry.Name.Length > 0 && entry.Url is not null).ToArray() is [_, ..] listed
             ? listed
             : urls.Where(url => !url.IsLocal).Select(url => EtcdClusterMember.At(url.Host, url.ToString()));
         EtcdMember[] hosts = [.. entries.Take(MostHosts.MaxAddresses).Select(guessHost)];

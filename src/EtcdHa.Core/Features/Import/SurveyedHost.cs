@@ -55,7 +55,9 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
     /// <summary>The name, or etcd's default.</summary>
     public string EffectiveName => Name ?? "default";
 
-    public string? PeerUrl => Settings["initial-advertise-peer-urls"]?.Split(',')[0];
+    public PeerSettings Peers => new(Settings);
+
+    public string? PeerUrl => Peers.Url?.ToString() ?? Settings["initial-advertise-peer-urls"]?.Split(',')[0];
 
     public bool IsEtcdRunning { get; init; }
 

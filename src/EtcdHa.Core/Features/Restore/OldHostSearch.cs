@@ -217,7 +217,7 @@ internal sealed class OldHostSearch(ClusterContext context, RestoreRequest reque
             return OldHostState.Gone;
         }
 
-        return hasKnownId || listsPlannedHost || peer.Member is not null || answer.Members is [{ HasDefaultUrl: true }]
+        return hasKnownId || listsPlannedHost || peer.Member is not null || answer.Members is [{ HasRoutableUrl: false }]
             ? OldHostState.Running
             : Unknown(peer);
     }

@@ -55,6 +55,18 @@ internal static class Casebook
         ["member: a failed join"] = () => WithStranger(name: null),
         ["member: host of another cluster"] = () => External(Up, Up, Up with { Data = Data.Foreign }),
 
+        ["peer URL: a loopback URL on a single node"] = () => WithPeerUrl(Stacked(Up), "https://127.0.0.1:2380", false, true),
+        ["peer URL: a loopback URL in a guessed member list"]
+            = () => Guessed(WithPeerUrl(Stacked(Up), "http://localhost:2380", false, true)),
+        ["peer URL: a loopback URL and a failed join"] = () => WithPeerUrl(
+            Stacked(Up, Wiped with { Role = Role.Learner }), "http://localhost:2380", false, true),
+        ["peer URL: a loopback URL of a dead host"] = () => WithPeerUrl(Stacked(Dead, Up, Up), "http://localhost:2380", null, null),
+        ["peer URL: an old address of a service"] = () => Service(WithPeerUrl(Healthy, "https://10.0.0.99:2380", false, true)),
+        ["peer URL: neither URL answers"] = () => WithPeerUrl(Healthy, "https://10.0.0.99:2380", null, false),
+        ["healthy: the member list has another name of the host"] = () => WithPeerUrl(Healthy, "https://infra0.example:2380", true, true),
+        ["healthy: the member list has a second peer URL"]
+            = () => WithPeerUrl(Healthy, "https://10.0.0.6:2380,https://10.0.1.6:2380", null, null),
+
         ["quorum: all members have exited"] = () => External(Exited, Exited, Exited),
         ["quorum: no member answers"] = () => WithoutAnswers(row => row with { IsRouteBlocked = true }),
         ["quorum: a failed join has left a second voter"] = () => Stacked(Exited).WithHosts(host => host with
@@ -289,6 +301,15 @@ internal static class Casebook
         }
 
         return Healthy.With(Healthy.View with { Quorum = Healthy.Quorum with { Members = [.. Healthy.Quorum.Members, stranger] } });
+    }
+
+    private static ClusterFacts WithPeerUrl(ClusterFacts facts, string urls, bool? listedLeads, bool? ownLeads)
+    {
+        EtcdQuorumMember[] members = [facts.Quorum.Members[0] with { PeerUrls = urls.Split(',') }, .. facts.Quorum.Members.Skip(1)];
+        return facts.With(facts.View with { Quorum = facts.Quorum with { Members = members } }) with
+        {
+            PeerUrls = [new(facts.Topology.Members[0], listedLeads, ownLeads)],
+        };
     }
 
     private static ClusterFacts Locked() => Healthy.WithHosts(host => host with

@@ -159,7 +159,7 @@ public sealed partial class SafetyRulesTests
         {
             Hosts = [.. facts.Hosts.Select(host => host with { Records = [Record("c", 20)] })],
             MemberList =
-                [.. facts.MemberList!.Select((entry, i) => i < moved ? entry with { PeerUrls = [$"https://10.0.1.{i}:2380"] } : entry)],
+                [.. facts.MemberList!.Select((entry, i) => i < moved ? MovedTo(entry, $"10.0.1.{i}") : entry)],
             UidKeys = new Dictionary<EtcdMember, UidKey> { [Prod.Members[2]] = new(isLost ? null : OwnUid, 30) },
         };
 

@@ -236,7 +236,7 @@ public sealed partial class SafetyRulesTests
         ClusterOperation[] targetsOnly = [Operate, Stop, UninstallCluster, ConfigureKubelet];
         ClusterFacts facts = Healthy();
         ClusterFacts renamed = WithEntry(facts, 2, e => e with { Name = "c" });
-        ClusterFacts moved = WithEntry(facts, 2, e => e with { PeerUrls = ["https://10.0.0.9:2380"] });
+        ClusterFacts moved = WithEntry(facts, 2, e => MovedTo(e, "10.0.0.9"));
         ClusterFacts shrunk = facts with { MemberList = [.. facts.MemberList!.Take(2)] };
         ClusterFacts grown = facts with { MemberList = WithQuorum(Facts(Cluster(4))).MemberList };
 
@@ -249,6 +249,12 @@ public sealed partial class SafetyRulesTests
         Assert.Contains("named c", Assert.Single(FreshnessRule.MemberDifferences(renamed)));
         Assert.Contains("10.0.0.9", Assert.Single(FreshnessRule.MemberDifferences(moved)));
     }
+
+    [Theory]
+    [InlineData("https://10.0.0.9:2380")]
+    [InlineData("https://127.0.0.1:2380")]
+    public void A_wrong_peer_URL_of_a_member_that_runs_on_its_own_host_does_not_make_the_topology_stale(string url)
+        => AssertAllows(FreshnessRule.OfContent, WithEntry(Healthy(), 2, e => e with { PeerUrls = [url] }));
 
     [Fact]
     public void A_staging_folder_with_another_CA_than_all_members_is_stale()

@@ -250,6 +250,9 @@ public sealed partial class SafetyRulesTests
         ],
     };
 
+    private static EtcdClusterMember MovedTo(EtcdClusterMember entry, string address)
+        => entry with { PeerUrls = [$"https://{address}:2380"], ClientUrls = [$"https://{address}:2379"] };
+
     // A host whose etcd runs with the topology's manifest. Without a cluster ID it has lost its data.
     private static HostFacts Host(EtcdTopology topology, int index, ulong? clusterId = ClusterId)
     {

@@ -164,7 +164,8 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.All(
             [plan, Hosts[0].Read(RestoreLog), await PlanAsync(source)],
             text => Assert.Equal(
-                (true, false), (text.Contains("etcd:3.5.30-0", StringComparison.Ordinal), text.Contains("3.4.23", StringComparison.Ordinal))));
+                (true, false),
+                (text.Contains("etcd:3.5.30-0", StringComparison.Ordinal), text.Contains("3.4.23", StringComparison.Ordinal))));
     }
 
     [Fact]

@@ -143,6 +143,45 @@ public sealed class RealCauseTests
         Assert.Equal([true, true], folder.Succeed("(T | Test-EtcdClusterHealth -Wait).Healthy").As<bool>());
     }
 
+    // kubernetes/kubeadm#1950.
+    [LabFact]
+    public void A_node_joins_after_the_loopback_peer_URL_of_the_first_node_has_been_updated()
+    {
+        LabHost joining = LabEnvironment.Hosts(2)[1];
+        using RealLab lab = Init();
+        _node.Root("""
+            pki=/etc/kubernetes/pki/etcd
+            tool() { nsenter -t "$(pgrep -x etcd)" -m -r /usr/local/bin/etcdctl --cacert $pki/ca.crt --cert $pki/peer.crt \
+                --key $pki/peer.key "$@"; }
+            tool member update "$(tool member list | cut -d, -f1)" --peer-urls http://localhost:2380
+            """);
+        KubernetesOperator rescuer = new(lab.Folder, _node);
+        using (OperatorFolder early = rescuer.Import())
+        {
+            Assert.Equal([MemberListGuessed, PeerUrlDiffers], KubernetesOperator.ReadProblems(early).Select(finding => finding.Id));
+        }
+
+        Assert.NotNull(Record.Exception(() => joining.KubeadmJoin(_node)));
+
+        using OperatorFolder other = new KubernetesOperator(lab.Folder, _node) { From = joining }.Import();
+        using OperatorFolder folder = rescuer.Import();
+        Assert.All([other, folder], one => Assert.Equal(
+            [_node.Address, joining.Address], one.Succeed("(T).Members.Address").As<string>().Order()));
+        EtcdAction update = KubernetesOperator.ReadStatus(folder).NextSteps[0];
+        Assert.Contains("member/update", update.Description, StringComparison.Ordinal);
+        ShellAdvice.Follow(update.Description, [_node]);
+        EtcdAction removal = KubernetesOperator.ReadStatus(folder).NextSteps.First(action => action.Cmdlet == "Remove-EtcdMember");
+        Assert.Contains("sudo kubeadm reset", removal.Afterwards, StringComparison.Ordinal);
+        folder.Succeed(removal.Command);
+        joining.Root("kubeadm reset --force", timeoutSec: 240);
+        joining.KubeadmJoin(_node);
+
+        joining.Root("until kubectl --kubeconfig /etc/kubernetes/admin.conf get configmap kept; do sleep 2; done");
+        folder.Succeed("T | Import-EtcdCluster -Refresh -AcceptChanges");
+        Assert.Equal([true, true], folder.Succeed("(T | Test-EtcdClusterHealth -Wait).Healthy").As<bool>());
+        Assert.DoesNotContain(KubernetesOperator.ReadStatus(folder).Findings, finding => finding.Id == PeerUrlDiffers);
+    }
+
     private RealLab Init()
     {
         var lab = RealLab.Start();
