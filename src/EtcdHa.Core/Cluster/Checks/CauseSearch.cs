@@ -4,7 +4,6 @@ using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Host.Kubelet;
 using static EtcdHa.EtcdFindingId;
 
 namespace EtcdHa.Core.Cluster.Checks;
@@ -63,7 +62,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
     private async Task<CauseChecks?> CheckAsync(EtcdMember member, IReadOnlyList<EtcdMember> suspects, CancellationToken cancellationToken)
     {
         CauseChecks? first = await QueryAsync(member, suspects, cancellationToken);
-        if (first is not { HasKubeletJustFailed: true })
+        if (first is not { Pod.HasKubeletJustFailed: true })
         {
             return first;
         }
@@ -90,10 +89,10 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
 
             // Throws here if the answer is unreadable.
             host.Causes();
-            if (host.AwaitedImage is { } image && ImagePuller.ToolOf(answer.Of(KubeletFacts.Query)) is { } tool)
+            if (host.Pod.ImageQuery is { } image)
             {
-                string? id = await hosts.TryQueryAsync(member, tool.Query(image), QueryTime, cancellationToken);
-                host.HasImage = id is null ? null : id.Length > 0;
+                string? id = await hosts.TryQueryAsync(member, image, QueryTime, cancellationToken);
+                host.Pod.HasImage = id is null ? null : id.Length > 0;
             }
 
             return host;

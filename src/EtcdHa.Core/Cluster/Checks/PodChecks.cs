@@ -1,0 +1,240 @@
+using System.Text.RegularExpressions;
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Transport.Shell;
+using static EtcdHa.Core.Cluster.Managers.ShellSteps;
+using static EtcdHa.EtcdFindingId;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>The faults that can keep any static pod down. Each method returns null if the host lacks its fault. Performs no I/O.</summary>
+/// <param name="host">The host's name in a sentence.</param>
+internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[] results, HostAnswer answer)
+{
+    private static readonly Dictionary<EtcdHostCheckKind, string> Subjects = new()
+    {
+        [EtcdHostCheckKind.Address] = "the address",
+        [EtcdHostCheckKind.Port] = "a port in use",
+        [EtcdHostCheckKind.ContainerRuntime] = "the container runtime",
+        [EtcdHostCheckKind.CgroupDriver] = "the cgroup driver",
+        [EtcdHostCheckKind.Swap] = "swap",
+        [EtcdHostCheckKind.DataAccess] = "a read-only disk, the owner of the data",
+    };
+
+    /// <summary>Whether the pod is meant to run here, and does not.</summary>
+    public required bool IsDown { get; init; }
+
+    /// <summary>The name of the host's Node; null if it has none, or if the name is unknown.</summary>
+    public string? NodeName { get; init; }
+
+    /// <summary>Replaces <see cref="Settings"/>; null if kubeadm has written the manifest.</summary>
+    public string? OwnSettings { get; init; }
+
+    /// <summary>Where the operator corrects the pod's image and flags.</summary>
+    public string Settings => OwnSettings ?? $"{Pod.ManifestPath} on {host}, and in kubeadm's configuration if that has it too";
+
+    /// <summary>The effect of such a correction.</summary>
+    public Effect Correction { get; init; } = Effect.CorrectsSettings;
+
+    public CommandLine Start { get; init; } = RestartKubelet;
+
+    /// <summary>The cmdlet that pulls the pod's image; null if there is none.</summary>
+    public CommandLine? Pull { get; init; }
+
+    /// <summary>Whether the runtime has the image of <see cref="ImageQuery"/>; null if unknown.</summary>
+    public bool? HasImage { get; set; }
+
+    /// <summary>Looks for the manifest's image, if the kubelet should have started the pod from it, and has not; otherwise null.</summary>
+    public HostQuery<string>? ImageQuery => IsDown && IsKubeletRunning && symptoms.LastLine is null && Image is { } image
+        ? ImagePuller.ToolOf(answer.Of(KubeletFacts.Query))?.Query(image)
+        : null;
+
+    /// <summary>Whether the kubelet runs, but perhaps only for the moment before its next failure.</summary>
+    public bool HasKubeletJustFailed => IsDown && IsKubeletRunning && symptoms.KubeletLogs("Failed with result");
+
+    /// <summary>What the host checks have found to be in order, such as "swap".</summary>
+    public IEnumerable<string> Passed => results.GroupBy(result => result.Check)
+        .Where(same => Subjects.ContainsKey(same.Key) && same.All(result => result.Severity == EtcdCheckSeverity.Passed))
+        .Select(same => Subjects[same.Key]);
+
+    private StaticPodKind Pod => symptoms.Pod;
+
+    private string? Image => ManifestDifference.ImageOf(symptoms.Manifest ?? "");
+
+    private bool IsKubeletRunning => answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
+
+    public CheckResult? Failed(EtcdHostCheckKind kind)
+        => Array.Find(results, result => result.Check == kind && result.Severity == EtcdCheckSeverity.Error);
+
+    public PodFault Of(EtcdFindingId id, CheckResult failed, bool stops)
+    {
+        PodFault fault = failed.Commands.Count == 0
+            ? new(id, failed.Finding, stops ? Effect.RestartsEtcd : Effect.ChangesHost, failed.Remedy)
+            : new(id, failed.Finding, Effect.ChangesHost, failed.Remedy, [.. failed.Commands, Start]);
+        return fault with { StopsPod = stops };
+    }
+
+    // Containers outlive their runtime, so a running pod has another problem. A running kubelet may use a runtime that the check lacks.
+    public PodFault? OfRuntime() => Failed(EtcdHostCheckKind.ContainerRuntime) is { } failed
+        && (failed.Commands.Count > 0 || (IsDown && (!IsKubeletRunning || symptoms.KubeletLogs("code = Unavailable"))))
+        ? Of(RuntimeDown, failed, IsDown)
+        : null;
+
+    public PodFault? OfDriver(bool isSuspect) => Failed(EtcdHostCheckKind.CgroupDriver) is { } failed
+        ? Of(CgroupDriverMismatch, failed, isSuspect && (symptoms.WasTerminated || (IsDown && symptoms.KubeletLogs("cgroup"))))
+        : null;
+
+    public PodFault? OfSwap()
+    {
+        bool isLogged = symptoms.KubeletLogs("with swap on is not supported");
+        return Failed(EtcdHostCheckKind.Swap) is { } failed && IsDown && isLogged
+            ? Of(SwapEnabled, failed with { Remedy = "Turn swap off, also for the next boot." }, stops: true)
+            : null;
+    }
+
+    /// <param name="isDisplaced">Whether the program that has the port counts as the pod's process.</param>
+    public PodFault? OfPort(bool isDisplaced = false) => (IsDown || isDisplaced) && Failed(EtcdHostCheckKind.Port) is { } failed
+        ? Of(PortInUse, failed.Commands.Count == 0 ? failed : failed with { Remedy = "Stop that program." }, stops: true)
+        : null;
+
+    public PodFault? OfKubelet()
+    {
+        if (!IsDown || symptoms.Manifest is null || IsKubeletRunning)
+        {
+            return null;
+        }
+
+        UnitState unit = answer.State.Units[MemberSteps.KubeletUnit];
+        if (KubeletInUse.MissingFile(answer) is { } file)
+        {
+            string missing = $"the kubelet is not configured: {TerminalText.Line(file)} does not exist";
+            string copy = $"Copy that file to {host} from another node or from a backup, and start the kubelet.";
+            return NodeName is not null && file == "/var/lib/kubelet/config.yaml"
+                ? new(
+                    KubeletDown, missing, Effect.MayStartPod,
+                    $"{copy} Or create it with kubeadm's defaults, which include the DNS address.",
+                    Sudo(Effect.MayStartPod, $"kubeadm init phase kubelet-start --node-name {PosixShell.Word(NodeName)}"))
+                : new(KubeletDown, missing, Effect.MayStartPod, copy);
+        }
+
+        if (unit.ActiveState == "inactive")
+        {
+            string[] unmask = unit.LoadState == "masked" ? ["systemctl unmask kubelet"] : [];
+            return new(
+                KubeletDown, $"the kubelet is stopped, so {Pod} is not started", Effect.MayStartPod, "Start the kubelet.",
+                Sudo(Effect.MayStartPod, [.. unmask, "systemctl enable --now kubelet"]));
+        }
+
+        // systemd's own lines only repeat that the kubelet has exited, and earlier starts may have failed for another reason.
+        string[] own = [.. symptoms.KubeletLog.Where(line => line.Split(' ')[0] is not ("kubelet.service:" or "Started" or "Stopped"))];
+        string log = KubeletJournal.Excerpt(KubeletJournal.LastError(own) ?? string.Join('\n', own));
+        return new(
+            KubeletDown, $"the kubelet keeps exiting, so {Pod} is not started{Quote(log)}",
+            Effect.MayStartPod, "Correct the kubelet's configuration. The following command lists its files.",
+            Sudo(Effect.Reads, "systemctl cat kubelet"));
+    }
+
+    /// <param name="isValid">Whether the manifest can be parsed.</param>
+    public PodFault? OfManifest(bool isValid)
+    {
+        if (!IsDown || symptoms.Manifest is null || isValid)
+        {
+            return null;
+        }
+
+        string path = Pod.ManifestPath;
+        string? line = symptoms.KubeletLog.LastOrDefault(text => text.Contains(path, StringComparison.Ordinal));
+        string data = Pod == StaticPodKind.Etcd ? ", and keep its data directory" : "";
+        return new(
+            ManifestInvalid, $"{path} is not a valid manifest{Quote(KubeletJournal.Excerpt(line ?? ""))}",
+            Correction, $"Correct {path} on {host}{data}. Do not leave a copy in that folder.");
+    }
+
+    // The log may be from before the manifest was corrected. For flags that conflict, the flag is empty.
+    public PodFault? OfFlag()
+        => IsDown && symptoms.RejectedFlag is (var flag, var error) && symptoms.Manifest?.Contains(flag, StringComparison.Ordinal) == true
+            ? new(ManifestInvalid, $"{Pod} rejects a flag: {error}", Correction, $"Correct or remove that flag in {Settings}.")
+            : null;
+
+    public PodFault? OfImage()
+    {
+        if (!IsDown || Image is not { } image)
+        {
+            return null;
+        }
+
+        // The first error has the registry's answer. The following ones may only say that the kubelet is backing off.
+        string? error = symptoms.PullError(image) ?? (HasImage == false ? symptoms.PodErrors.FirstOrDefault(NamesImage) : null);
+        if (error is null || (HasImage == true && NamesImage(error)))
+        {
+            return null;
+        }
+
+        return new(
+            ImageNotPulled, $"the kubelet cannot pull an image for {Pod}{Quote(error)}",
+            Effect.MayStartPod,
+            $"If the name of the image is wrong, correct it in {(NamesImage(error) ? Settings : "the runtime's configuration")}. "
+                + PullRemedy());
+    }
+
+    /// <param name="unit">The service that runs instead of a pod; null if there is none.</param>
+    public PodFault? OfMemory(string? unit = null)
+    {
+        if (symptoms.OutOfMemory is not { } line || symptoms.HasFatalError)
+        {
+            return null;
+        }
+
+        string evidence = $"{Pod} was killed for lack of memory: {line}";
+        bool hasLimit = !line.StartsWith("Out of memory", StringComparison.Ordinal);
+        return (hasLimit, unit) switch
+        {
+            (true, not null) => new(
+                EtcdFindingId.OutOfMemory, evidence, Effect.ChangesHost, "Remove the service's memory limit, or add memory.",
+                [.. Sudo(Effect.ChangesHost, $"systemctl set-property {PosixShell.Word(unit)} MemoryMax=infinity"), Start]),
+            (true, null) => new(
+                EtcdFindingId.OutOfMemory, evidence, Correction,
+                $"Raise or remove resources.limits.memory in {Pod.ManifestPath} on {host}, and in the patch that sets it."),
+            _ => new(
+                EtcdFindingId.OutOfMemory, evidence, Effect.MayStartPod,
+                "Add memory to the host, or stop what uses it. The following command lists the largest processes.",
+                Sudo(Effect.Reads, Shell("ps -eo rss,pid,comm --sort -rss | head"))),
+        };
+    }
+
+    // After a crash, the kubelet only repeats that it is backing off.
+    public PodFault? OfPod()
+        => IsDown && symptoms.PodErrors.LastOrDefault() is { } error && !symptoms.HasFatalError
+            && !error.Contains("CrashLoopBackOff", StringComparison.Ordinal)
+            ? new(
+                PodNotStarted, $"the kubelet cannot start {Pod}'s pod{Quote(error)}",
+                Effect.MayStartPod, $"Remove the reason for that error on {host}. The kubelet keeps trying.")
+            : null;
+
+    public PodFault? OfSlowPull() => HasImage == false
+        ? new(ImageNotPulled, $"the image {Image} is not on the host yet", Effect.MayStartPod, PullRemedy()) { IsFinal = false }
+        : null;
+
+    private static string Quote(string kubeletLine) => kubeletLine.Length == 0 ? "" : $": {kubeletLine}";
+
+    private bool NamesImage(string error) => Image is { } image && Regex.IsMatch(error, Regex.Escape(image) + @"(?![\w.-])");
+
+    private Message PullRemedy()
+    {
+        string access = $"Check that {host} can reach the registry, or import the image into its container runtime.";
+        return Pull is { } command ? $"{access} To pull the image, or to see why that fails, run:" + command : access;
+    }
+}
+
+/// <summary>A fault of one host. See <see cref="HostCause"/>, which adds the members.</summary>
+internal sealed record PodFault(
+    EtcdFindingId Id, string Evidence, Effect Effects, Message Remedy, params IReadOnlyList<CommandLine> Commands)
+{
+    /// <summary>False without evidence that the pod is down because of this fault.</summary>
+    public bool StopsPod { get; init; } = true;
+
+    /// <inheritdoc cref="HostCause.IsFinal"/>
+    public bool IsFinal { get; init; } = true;
+}

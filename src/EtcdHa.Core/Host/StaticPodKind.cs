@@ -1,0 +1,13 @@
+using EtcdHa.Core.Documents.Steps;
+
+namespace EtcdHa.Core.Host;
+
+/// <summary>A pod that the kubelet runs from a file.</summary>
+/// <param name="Name">The name of the pod, of its container and of its process.</param>
+/// <param name="Title">The name in a sentence.</param>
+internal sealed record StaticPodKind(string Name, string Title, string ManifestPath)
+{
+    public static StaticPodKind Etcd { get; } = new("etcd", "etcd", MemberSteps.ManifestPath);
+
+    public override string ToString() => Title;
+}
