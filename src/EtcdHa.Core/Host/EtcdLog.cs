@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Host.Logs;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
@@ -17,17 +16,6 @@ internal static partial class EtcdLog
     private const string BehindSnapshot = "snapshot file doesn't exist";
     private const string Ready = "ready to serve client requests";
     private const string Removed = "has been permanently removed";
-
-    // Reads the two newest log files, because a container that has just restarted has logged little. A file that has not changed for 10
-    // minutes does not explain a current failure.
-    private static readonly string Script = ContainerLog.Functions + """
-        date '+log-time|%s'
-        newest_logs 2 -mmin -10 | while IFS= read -r log; do
-            tail -c 32768 -- "$log" | sed 's/^/etcd-log|/'
-            echo
-        done
-
-        """;
 
     // Fragments of the log messages with which etcd exits when its data is lost or unusable. A restart does not fix these failures.
     // Sources: log.go (commitTo) in raft, and cluster_util.go and corrupt.go in etcdserver.
@@ -47,36 +35,33 @@ internal static partial class EtcdLog
     public static HostQuery<string> Query(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge = null)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);
-        return new(Script, Read) { Needs = [processes] };
+        return new(PodLog.Script(StaticPodKind.Etcd), Read) { Needs = [processes] };
 
         string Read(HostAnswer answer)
         {
-            IEnumerable<string> lines = Lines(answer);
-            if (maxAge is { } age && long.TryParse(answer.Value("log-time"), CultureInfo.InvariantCulture, out long now))
+            IEnumerable<LogLine> lines = PodLog.Parse(PodLog.Records(StaticPodKind.Etcd, answer), answer);
+            if (maxAge is not null && PodLog.Now(answer) is not null)
             {
-                lines = Since(lines, DateTimeOffset.FromUnixTimeSeconds(now) - age);
+                lines = lines.Where(line => line.Age <= maxAge);
             }
 
             return LastErrors(lines, answer.Of(processes).Any(p => p.IsOf(topology, member)));
         }
     }
 
-    /// <summary>Returns the lines that <see cref="Query"/> has read, oldest first.</summary>
-    public static IEnumerable<string> Lines(HostAnswer answer) => answer.Values("etcd-log");
-
     /// <summary>Finds the last error with which etcd rejected its command line; null if there is none.</summary>
     /// <returns>The flag as a manifest has it, or an empty text if etcd names no flag; and the error.</returns>
-    public static (string Flag, string Error)? RejectedFlag(IEnumerable<string> lines)
+    public static (string Flag, string Error)? RejectedFlag(IEnumerable<LogLine> lines)
     {
-        string? error = Parse(lines).LastOrDefault(line => line.IsFlagError || InvalidFlags().IsMatch(line.Text))?.Text;
+        LogLine? error = lines.LastOrDefault(line => line.IsFlagError || InvalidFlags().IsMatch(line.Text));
         if (error is null)
         {
             return null;
         }
 
-        Match named = NamedFlag().Match(error);
+        Match named = NamedFlag().Match(error.Text);
         string flag = named.Success ? $"--{named.Groups["flag"].Value}={named.Groups["value"].Value}" : "";
-        return (flag, TerminalText.Line(error).TrimEnd('.'));
+        return (flag, LogQuote.Of(error));
     }
 
     /// <summary>Returns the minor version of data that etcd has refused as too new; null if it has not.</summary>
@@ -107,14 +92,17 @@ internal static partial class EtcdLog
         => lines.Where(line => ContainerLines.TimeOf(line) >= time);
 
     /// <summary>
-    /// Returns at most two messages that explain why etcd exited or is failing, joined by <c>"; "</c>; empty if there is none.
+    /// Returns at most two messages that explain why etcd exited or is failing, with their age; empty if there is none.
     /// </summary>
     /// <param name="lines">Oldest first.</param>
     /// <param name="isRunning">If etcd is running, only the errors since it has last become ready are returned.</param>
     public static string LastErrors(IEnumerable<string> lines, bool isRunning) => LastErrors(Parse(lines), isRunning);
 
     /// <inheritdoc cref="LastErrors(IEnumerable{string}, bool)"/>
-    public static string LastErrors(IEnumerable<LogLine> lines, bool isRunning)
+    public static string LastErrors(IEnumerable<LogLine> lines, bool isRunning) => LogQuote.Of(LastErrorLines(lines, isRunning));
+
+    /// <summary>Returns the lines that <c>LastErrors</c> quotes.</summary>
+    public static IEnumerable<LogLine> LastErrorLines(IEnumerable<LogLine> lines, bool isRunning)
     {
         LogLine[] messages = [.. WithoutShutdownErrors(lines).Where(l => l.Text.Length > 0)];
         if (isRunning)
@@ -125,16 +113,15 @@ internal static partial class EtcdLog
         EtcdLogLevel? worst = messages.Max(l => l.Level);
         if (worst >= EtcdLogLevel.Error)
         {
-            return RemoteText.LastDistinct(messages.Where(l => l.Level == worst).Select(l => l.Text), MaximumLines);
+            return messages.Where(l => l.Level == worst).Reverse().DistinctBy(l => l.Text).Take(MaximumLines).Reverse();
         }
 
         if (isRunning)
         {
-            return "";
+            return [];
         }
 
-        string? flagError = messages.FirstOrDefault(l => l.IsFlagError)?.Text;
-        return flagError ?? RemoteText.LastDistinct(messages.Select(l => l.Text), 1);
+        return messages.LastOrDefault(l => l.IsFlagError) is { } flagError ? [flagError] : messages.TakeLast(1);
     }
 
     /// <summary>Whether messages from <c>LastErrors</c> say that the member's data is lost or unusable.</summary>

@@ -110,7 +110,7 @@ public sealed class EtcdLogTests
     [InlineData("invalid boolean value \"yes\" for -enable-pprof: parse error", "--enable-pprof=yes")]
     [InlineData("""{"level":"warn","msg":"failed to verify flags","error":"--election-timeout[100ms] is too short"}""", "")]
     public void A_rejected_flag_is_found_before_the_usage_text(string line, string flag)
-        => Assert.Equal(flag, EtcdLog.RejectedFlag([line, "Usage:", "  etcd [flags]"])?.Flag);
+        => Assert.Equal(flag, EtcdLog.RejectedFlag(EtcdLog.Parse([line, "Usage:", "  etcd [flags]"]))?.Flag);
 
     [Fact]
     public void The_errors_of_a_clean_stop_are_ignored_but_not_those_of_the_next_start()

@@ -129,6 +129,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
         string?[] others = [hasSpace ? "a full disk" : null, Symptoms.Etcd.IsKubeletRunning ? "a stopped kubelet" : null];
         return new(Member, [.. alsoRuledOut, .. Pod.Passed, .. others.OfType<string>()], Symptoms.LastErrors)
         {
+            Messages = [.. EtcdLog.LastErrorLines(Symptoms.Log, Symptoms.IsRunning).Select(line => line.Text)],
             HasData = Symptoms.Etcd.DataIds is not null,
             LastExit = IsDown ? Symptoms.LastLine : null,
             Activity = Symptoms switch
@@ -165,7 +166,7 @@ internal sealed class CauseChecks(CheckSubject subject, bool isSuspect, HostAnsw
             IsFinal = fault.IsFinal && !mayPass,
             Occurrence = fault.Id switch
             {
-                EtcdFindingId.OutOfMemory => Symptoms.OutOfMemory,
+                EtcdFindingId.OutOfMemory => Symptoms.OutOfMemory?.Text,
                 PodNotStarted => Symptoms.LastPodLine,
                 ManifestInvalid when Symptoms.RejectedFlag is { Flag: "" } => Symptoms.LastLine,
                 ImageNotPulled when Pod.HasImage != false => Symptoms.LastPodLine,

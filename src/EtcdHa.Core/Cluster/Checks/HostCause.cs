@@ -34,6 +34,9 @@ internal sealed record Examination(EtcdMember Member, IReadOnlyList<string> Rule
     /// <summary>The last line in the log of an etcd that has exited, with its time; otherwise null.</summary>
     public string? LastExit { get; init; }
 
+    /// <summary><see cref="LastErrors"/> without their ages.</summary>
+    public IReadOnlyList<string> Messages { get; init; } = [];
+
     public bool HasData { get; init; }
 }
 

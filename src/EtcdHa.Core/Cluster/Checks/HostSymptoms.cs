@@ -16,10 +16,10 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
 
     // systemd's own lines about the unit say whether the OOM killer has killed etcd.
     private static readonly string ServiceScript = EtcdUnit.JournalFunction + $"""
-        etcd_journal --since -10min -n 60 -o cat | cut -c1-2000 | sed 's/^/service-log|/'
+        etcd_journal --since -10min -n 60 -o short-iso | {PodLog.FromJournal} | cut -c1-2000 | sed 's/^/service-log|/'
         etcd_journal --since -{RecentSeconds}s -n 200 -o cat | cut -c1-2000 | sed 's/^/service-recent|/'
-        journalctl _PID=1 --since -2min --no-pager -q -o cat 2>/dev/null | grep -E '^[^ ]*etcd[^ ]*: .*(OOM killer|oom-kill)' |
-            tail -n 1 | sed 's/^/oom|/'
+        journalctl _PID=1 --since -2min --no-pager -q -o short-iso 2>/dev/null | {PodLog.FromJournal} |
+            grep -E '^[^ ]* stderr F [^ ]*etcd[^ ]*: .*(OOM killer|oom-kill)' | tail -n 1 | sed 's/^/oom|/'
         """;
 
     public static HostQuery<HostSymptoms> Query(EtcdTopology topology, EtcdMember member)
@@ -44,7 +44,7 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
                 return new(answer.Of(etcd), answer.Of(unit), Log: [], RecentLog: [], kubeletLog);
             }
 
-            string[] lines = [.. EtcdLog.Lines(answer)];
+            string[] lines = PodLog.Records(StaticPodKind.Etcd, answer);
 
             // An exit from before the manifest was written says nothing about that manifest. Its time is rounded down to a second.
             if (answer.Of(etcd).HasExited && uint.TryParse(answer.Value("manifest-time"), CultureInfo.InvariantCulture, out uint written))
@@ -52,17 +52,17 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
                 lines = [.. EtcdLog.Since(lines, DateTimeOffset.FromUnixTimeSeconds(written + 1L))];
             }
 
-            long now = uint.TryParse(answer.Value("log-time"), CultureInfo.InvariantCulture, out uint time) ? time : 0;
-            IEnumerable<string> recent = EtcdLog.Since(lines, DateTimeOffset.FromUnixTimeSeconds(now - RecentSeconds));
+            LogLine[] log = PodLog.Parse(lines, answer);
+            IEnumerable<LogLine> recent = log.Where(line => line.Age <= TimeSpan.FromSeconds(RecentSeconds));
             return new(
                 answer.Of(etcd), answer.Of(unit),
-                [.. EtcdLog.Parse(lines), .. answer.Values("service-log").Select(LogLine.Parse)],
-                [.. EtcdLog.Parse(recent), .. answer.Values("service-recent").Select(LogLine.Parse)],
+                [.. log, .. PodLog.Parse(answer.Values("service-log"), answer)],
+                [.. recent, .. answer.Values("service-recent").Select(LogLine.Parse)],
                 kubeletLog)
             {
                 LastLine = lines.LastOrDefault(),
-                RejectedFlag = EtcdLog.RejectedFlag(lines),
-                OutOfMemory = answer.Value("oom") is { } line ? TerminalText.Line(line) : null,
+                RejectedFlag = EtcdLog.RejectedFlag(log),
+                OutOfMemory = OutOfMemoryOf(answer),
             };
         }
     }
@@ -74,7 +74,7 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
         LogLine? rejection = RecentLog.LastOrDefault(line => line.Text.StartsWith("rejected connection", StringComparison.Ordinal)
             && !line.Text.Contains("client endpoint", StringComparison.Ordinal) && CertificateError().IsMatch(line.Text)
             && addresses.Any(address => Regex.IsMatch(line.Text + line.Details, $@"[=""\[]{Regex.Escape(address)}\]?:\d")));
-        return rejection is null ? null : TerminalText.Line(rejection.Text);
+        return rejection is null ? null : LogQuote.OfLastMinute(TerminalText.Line(rejection.Text));
     }
 
     [GeneratedRegex("(?<!remote error: )(x509: |tls: .* does not match|client certificate authentication failed)")]

@@ -3,6 +3,7 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
+using EtcdHa.Core.Host.Logs;
 using EtcdHa.Core.Transport.Shell;
 using static EtcdHa.Core.Cluster.Managers.ShellSteps;
 using static EtcdHa.EtcdFindingId;
@@ -187,8 +188,8 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
             return null;
         }
 
-        string evidence = $"{Pod} was killed for lack of memory: {line}";
-        bool hasLimit = !line.StartsWith("Out of memory", StringComparison.Ordinal);
+        string evidence = $"{Pod} was killed for lack of memory: {LogQuote.Of(line)}";
+        bool hasLimit = !line.Text.StartsWith("Out of memory", StringComparison.Ordinal);
         return (hasLimit, unit) switch
         {
             (true, not null) => new(
@@ -217,7 +218,7 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
         ? new(ImageNotPulled, $"the image {Image} is not on the host yet", Effect.MayStartPod, PullRemedy()) { IsFinal = false }
         : null;
 
-    private static string Quote(string kubeletLine) => kubeletLine.Length == 0 ? "" : $": {kubeletLine}";
+    private static string Quote(string kubeletLine) => kubeletLine.Length == 0 ? "" : $": {LogQuote.OfLastMinute(kubeletLine)}";
 
     private bool NamesImage(string error) => Image is { } image && Regex.IsMatch(error, Regex.Escape(image) + @"(?![\w.-])");
 

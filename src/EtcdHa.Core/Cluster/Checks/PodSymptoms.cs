@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Cluster.Checks;
 internal partial record PodSymptoms(StaticPodKind Pod, bool IsRunning, string? Manifest, LogLine[] Log, string[] KubeletLog)
 {
     /// <summary>The line that says that the process was killed for lack of memory; null if there is none.</summary>
-    public string? OutOfMemory { get; init; }
+    public LogLine? OutOfMemory { get; init; }
 
     /// <summary>The last line of the pod's log, with its time.</summary>
     public string? LastLine { get; init; }
@@ -37,8 +37,8 @@ internal partial record PodSymptoms(StaticPodKind Pod, bool IsRunning, string? M
 
     // Since Linux 4.19, the line before names the victim's control group, which shows the process of a user or of an ordinary Pod.
     public static string KernelScript(StaticPodKind pod) => $$"""
-        journalctl -k --since -10min --no-pager -q -o cat 2>/dev/null | sed -n -E '
-            /^oom-kill:/h
+        journalctl -k --since -10min --no-pager -q -o short-iso 2>/dev/null | {{PodLog.FromJournal}} | sed -n -E '
+            /^([^ ]* stderr F )?oom-kill:/h
             /Killed process [0-9]+ \({{pod.Name}}\)/!d
             G
             /task_memcg=[^,]*(user\.slice|pod[0-9a-f]{8}[-_])/!P' | tail -n 1 | sed 's/^/oom|/'
@@ -51,6 +51,9 @@ internal partial record PodSymptoms(StaticPodKind Pod, bool IsRunning, string? M
         """;
 
     public static string[] KubeletLogOf(HostAnswer answer) => [.. answer.Values("kubelet-log").Where(line => !WorkloadUid().IsMatch(line))];
+
+    public static LogLine? OutOfMemoryOf(HostAnswer answer)
+        => PodLog.Parse(answer.Values("oom").Take(1), answer) is [var line] ? line with { IsOfEarlierContainer = false } : null;
 
     /// <summary>Returns the kubelet's first error about pulling the pod's image or the sandbox image; null if there is none.</summary>
     public string? PullError(string image) => PodErrors.FirstOrDefault(

@@ -2,6 +2,7 @@ using System.Globalization;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Logs;
 using static EtcdHa.EtcdFindingId;
 using static EtcdHa.EtcdFindingSeverity;
 
@@ -120,7 +121,7 @@ internal static class RecentLogFindings
 
             yield return new(
                 CertificateRejected, name is null || isReported ? Info : Warning, name ?? errors.Key,
-                $"its connections to etcd fail because of a certificate: {last.Text}",
+                $"its connections to etcd fail because of a certificate: {LogQuote.Of(last.Text, last.Age)}",
                 Proposals.Inspect("List the certificates.", "Get-EtcdCertificate") with
                 {
                     Sequel = $"If they are valid, look for a program on {name ?? errors.Key} that uses another one, or needs a restart.",

@@ -80,7 +80,7 @@ internal sealed class StartWatch(EtcdTopology topology, ClusterHosts hosts, Time
 
         // A member that joins, or that has data, also exits while its peers are not ready.
         return topology.ClusterId is null && now.Of(member) is { HasData: false, LastExit: { } exit } examined
-            && _found.Of(member) is { LastExit: { } earlier } before && before.LastErrors == examined.LastErrors
+            && _found.Of(member) is { LastExit: { } earlier } before && before.Messages.SequenceEqual(examined.Messages)
             && (wasHopeless || exit != earlier);
     }
 }

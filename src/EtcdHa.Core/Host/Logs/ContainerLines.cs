@@ -16,11 +16,14 @@ internal sealed class ContainerLines
     private RawLine? _first;
 
     /// <summary>A text that is not a record is returned as a line without a time.</summary>
-    public static IEnumerable<string> Join(IEnumerable<string> records)
+    public static IEnumerable<string> Join(IEnumerable<string> records) => Read(records).Select(line => line.Text);
+
+    /// <inheritdoc cref="Join"/>
+    public static IEnumerable<RawLine> Read(IEnumerable<string> records)
     {
         var joiner = new ContainerLines();
         RawLine?[] lines = [.. records.Select(record => joiner.Add(record, "")), joiner.Flush()];
-        return lines.OfType<RawLine>().Select(line => line.Text);
+        return lines.OfType<RawLine>();
     }
 
     /// <summary>Null if the text is not a record.</summary>

@@ -19,6 +19,12 @@ internal sealed partial record LogLine(EtcdLogLevel? Level, string Text, string 
     // Old versions of journald split a line at 2048 bytes.
     private const int FragmentLength = 2000;
 
+    /// <summary>By the host's own clock; null if unknown.</summary>
+    public TimeSpan? Age { get; init; }
+
+    /// <summary>Whether the kubelet has started another container since.</summary>
+    public bool IsOfEarlierContainer { get; init; }
+
     /// <summary>Whether this is the error of Go's flag package for an invalid flag. etcd's usage text follows it.</summary>
     public bool IsFlagError => FlagError().IsMatch(Text);
 

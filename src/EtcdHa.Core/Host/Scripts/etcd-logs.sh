@@ -3,8 +3,11 @@
 # A file is identified by the time of its first record, because the kubelet renames and compresses the files.
 
 # The UID of a static pod has no dashes. Other pods on a Kubernetes node can also have a container named etcd.
+# Set $log_container to read another static pod.
+log_container=etcd
 etcd_logs() {
-    find -L /var/log/pods -path '*/etcd/*.log*' ! -path '*-????-????-????-????????????/etcd/*' ! -name '*.tmp' -type f "$@" 2>/dev/null || :
+    find -L /var/log/pods -path "*/$log_container/*.log*" ! -path "*-????-????-????-????????????/$log_container/*" ! -name '*.tmp' \
+        -type f "$@" 2>/dev/null || :
 }
 newest_logs() {
     count=$1; shift
@@ -26,6 +29,13 @@ all_logs() {
         done
     done
 }
+# Sets $id.
+record_time() { # RECORD
+    case $1 in
+        '{'*) id=${1##*'"time":"'}; id=${id%%'"'*} ;;
+        *) id=${1%% *} ;;
+    esac
+}
 from_byte() {
     case $file in
         *.gz) gzip -dc < /dev/fd/8 | tail -c "+$1" ;;
@@ -43,10 +53,7 @@ print_logs() {
             *.gz) first=$(from_byte 1 | head -n 1) kind=compressed ;;
             *) IFS= read -r first < /dev/fd/8 || continue; kind=plain ;;
         esac
-        case $first in
-            '{'*) id=${first##*'"time":"'}; id=${id%%'"'*} ;;
-            *) id=${first%% *} ;;
-        esac
+        record_time "$first"
         case $id in '' | *[!0-9TZ:.+-]*) id=inode$(stat -L -c %i /dev/fd/8) ;; esac
         case $seen in *" $id "*) continue ;; esac
         seen="$seen$id " offset=0

@@ -49,6 +49,18 @@ public sealed class CauseSearchTests : IDisposable
         Wording.Mentions(cause.Remedy, remedy);
     }
 
+    [Fact]
+    public async Task A_line_of_the_kernel_is_quoted_with_its_age()
+    {
+        await using TestCluster cluster = await InstalledAsync();
+        cluster.Host.Install(
+            "journalctl", $"[ \"$1\" != -k ] || echo \"$(date -d '-200 seconds' +%FT%T%z) infra0 kernel: Out of memory: {Killed}\"");
+
+        HostCause cause = Assert.Single((await SearchAsync(cluster)).Causes);
+
+        Wording.Mentions(cause.Evidence, $"memory: Out of memory: {Killed}, logged 3 minutes ago");
+    }
+
     [Theory]
     [InlineData(FakeWorkloads.StaticPod, true)]
     [InlineData(FakeWorkloads.Pod, false)]

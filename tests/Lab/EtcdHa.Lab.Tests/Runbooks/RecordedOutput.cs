@@ -21,9 +21,9 @@ internal static partial class RecordedOutput
             return $"The table headers or the Booleans differ. Recorded:\n{recorded}";
         }
 
-        string words = Words(printed);
-        string[] stale =
-            [.. recorded.Split('\n').Where(line => line != Ellipsis && !words.Contains(Words(line), StringComparison.Ordinal))];
+        string words = Words(LogAge().Replace(printed, ""));
+        string[] lines = LogAge().Replace(recorded, "").Split('\n');
+        string[] stale = [.. lines.Where(line => line != Ellipsis && !words.Contains(Words(line), StringComparison.Ordinal))];
         return stale.Length == 0 ? null : $"No longer printed:\n{string.Join('\n', stale)}";
     }
 
@@ -38,6 +38,10 @@ internal static partial class RecordedOutput
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();
+
+    // The view can break a line anywhere in these words.
+    [GeneratedRegex(@",\s+logged\s[\w\s]+?\sago(\s+by\s+an\s+earlier\s+container)?")]
+    private static partial Regex LogAge();
 
     // Timing decides whether a command stops waiting for a dead host before or after the SSH client does.
     [GeneratedRegex(@"\S+@\S+:\s+no\s+answer\s+within\s+\d+\s+s|\S+\s+did\s+not\s+complete\s+the\s+SSH\s[\w\s]+?seconds")]

@@ -1,0 +1,51 @@
+using System.Globalization;
+using EtcdHa.Core.Host.Logs;
+
+namespace EtcdHa.Core.Host;
+
+/// <summary>Reads the end of a static pod's log. All ages are by the host's clock.</summary>
+internal static class PodLog
+{
+    /// <summary>Turns the output of <c>journalctl -o short-iso</c> into records like those of a container.</summary>
+    public const string FromJournal = @"sed -E 's/^([0-9][^ ]*) [^ ]* [^ ]*: /\1 stderr F /'";
+
+    // Reads the two newest log files, because a container that has just restarted has logged little. A file that has not changed for 10
+    // minutes does not explain a current failure.
+    public static string Script(StaticPodKind pod) => ContainerLog.Functions + $"""
+        log_container={pod.Name}
+        date '+log-time|%s'
+        newest_logs 2 -mmin -10 | while IFS= read -r log; do
+            first=
+            IFS= read -r first < "$log" || :
+            record_time "$first"
+            printf 'log-start|%s\n' "$id"
+            tail -c 32768 -- "$log" | sed 's/^/{pod.Name}-log|/'
+            echo
+        done
+
+        """.ReplaceLineEndings("\n");
+
+    /// <summary>Returns the records that <see cref="Script"/> has read, oldest first.</summary>
+    public static string[] Records(StaticPodKind pod, HostAnswer answer) => answer.Values($"{pod.Name}-log");
+
+    /// <summary>Null if the host has not reported its time.</summary>
+    public static DateTimeOffset? Now(HostAnswer answer)
+        => uint.TryParse(answer.Value("log-time"), CultureInfo.InvariantCulture, out uint time)
+            ? DateTimeOffset.FromUnixTimeSeconds(time)
+            : null;
+
+    /// <summary>Returns when each container began to log, oldest first. One that has logged nothing yet begins now.</summary>
+    public static DateTimeOffset[] Starts(HostAnswer answer)
+        => [.. answer.Values("log-start").Select(time => ContainerLines.ParseTime(time) ?? Now(answer)).OfType<DateTimeOffset>()];
+
+    public static LogLine[] Parse(IEnumerable<string> records, HostAnswer answer)
+    {
+        DateTimeOffset? now = Now(answer);
+        DateTimeOffset newest = Starts(answer).LastOrDefault();
+        return
+        [
+            .. from line in ContainerLines.Read(records)
+               select LogLine.Parse(line.Text) with { Age = now - line.Time, IsOfEarlierContainer = line.Time < newest },
+        ];
+    }
+}
