@@ -49,7 +49,7 @@ internal static partial class EtcdLog
         }
     }
 
-    /// <summary>Finds the last error with which etcd rejected its command line; null if there is none.</summary>
+    /// <summary>Finds the last error with which etcd or the API server rejected its command line; null if there is none.</summary>
     /// <returns>The flag as a manifest has it, or an empty text if etcd names no flag; and the error.</returns>
     public static (string Flag, string Error)? RejectedFlag(IEnumerable<LogLine> lines)
     {
@@ -96,9 +96,6 @@ internal static partial class EtcdLog
     /// </summary>
     /// <param name="lines">Oldest first.</param>
     /// <param name="isRunning">If etcd is running, only the errors since it has last become ready are returned.</param>
-    public static string LastErrors(IEnumerable<string> lines, bool isRunning) => LastErrors(Parse(lines), isRunning);
-
-    /// <inheritdoc cref="LastErrors(IEnumerable{string}, bool)"/>
     public static string LastErrors(IEnumerable<LogLine> lines, bool isRunning) => LogQuote.Of(LastErrorLines(lines, isRunning));
 
     /// <summary>Returns the lines that <c>LastErrors</c> quotes.</summary>
@@ -144,8 +141,6 @@ internal static partial class EtcdLog
     /// <summary>Whether messages from <c>LastErrors</c> say that the cluster has removed the member.</summary>
     public static bool ReportsRemoval(string errors) => errors.Contains(Removed, StringComparison.Ordinal);
 
-    public static IEnumerable<LogLine> Parse(IEnumerable<string> lines) => ContainerLines.Join(lines).Select(LogLine.Parse);
-
     // After a stop signal, etcd 3.6 logs the closing of each listener as an error. The lines may go on with the next start.
     private static IEnumerable<LogLine> WithoutShutdownErrors(IEnumerable<LogLine> lines)
     {
@@ -180,6 +175,7 @@ internal static partial class EtcdLog
     [GeneratedRegex("^(failed to verify|error verifying) flags")]
     private static partial Regex InvalidFlags();
 
-    [GeneratedRegex(@"^(flag [a-z ]+: |invalid (boolean )?value ""(?<value>[^""]*)"" for (flag )?)-+(?<flag>[\w.-]+)")]
+    [GeneratedRegex(
+        @"^(flag [a-z ]+: |[Ee]rror: unknown flag: |invalid (boolean )?value ""(?<value>[^""]*)"" for (flag )?)-+(?<flag>[\w.-]+)")]
     private static partial Regex NamedFlag();
 }

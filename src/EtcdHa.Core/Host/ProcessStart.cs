@@ -29,6 +29,13 @@ internal static class ProcessStart
     public static HostQuery<bool> IsApiServerRunning { get; }
         = new(Script(ProcessScan.KubernetesFolder, ApiServer), answer => answer.Values("started").Length > 0);
 
+    /// <summary>By the host's clock. The result is null if the API server is not running.</summary>
+    public static HostQuery<DateTimeOffset?> OfApiServer { get; } = new(
+        IsApiServerRunning.Script,
+        answer => uint.TryParse(answer.Value("started"), CultureInfo.InvariantCulture, out uint time)
+            ? DateTimeOffset.FromUnixTimeSeconds(time)
+            : null);
+
     /// <summary>Whether the API server has been running since before the file was last modified.</summary>
     public static HostQuery<bool> IsApiServerOlderThan(string path) => IsOlder(Script(ProcessScan.KubernetesFolder, ApiServer), path);
 

@@ -9,5 +9,7 @@ internal sealed record StaticPodKind(string Name, string Title, string ManifestP
 {
     public static StaticPodKind Etcd { get; } = new("etcd", "etcd", MemberSteps.ManifestPath);
 
+    public static StaticPodKind ApiServer { get; } = new("kube-apiserver", "the API server", ApiServerFacts.Path);
+
     public override string ToString() => Title;
 }

@@ -117,7 +117,7 @@ public enum EtcdFindingId
     /// <summary>The file system of the data directory is full or almost full.</summary>
     DiskSpaceLow,
 
-    /// <summary>The kubelet is not running or does not start at boot, so etcd would not be restarted after a failure.</summary>
+    /// <summary>The kubelet is not running or does not start at boot, so etcd or the API server would not be restarted.</summary>
     KubeletDown,
 
     /// <summary>A firewall drops or rejects connections to a member's peer port or client port.</summary>
@@ -129,7 +129,7 @@ public enum EtcdFindingId
     /// <summary>The other members reject a member's peer certificate.</summary>
     PeerCertificateRejected,
 
-    /// <summary>Another program uses one of etcd's ports.</summary>
+    /// <summary>Another program uses a port of etcd or the API server.</summary>
     PortInUse,
 
     /// <summary>The container runtime is not running, or does not serve the kubelet.</summary>
@@ -141,7 +141,7 @@ public enum EtcdFindingId
     /// <summary>The kubelet does not start, because swap is on.</summary>
     SwapEnabled,
 
-    /// <summary>The kubelet cannot pull the etcd image or the sandbox image.</summary>
+    /// <summary>The kubelet cannot pull the image of etcd, of the API server or of the sandbox.</summary>
     ImageNotPulled,
 
     /// <summary>etcd does not start, because a newer minor version has written its data, as after a rollback of the image.</summary>
@@ -150,10 +150,12 @@ public enum EtcdFindingId
     /// <summary>The kubelet keeps stopping etcd, for example because a probe fails.</summary>
     EtcdStoppedByKubelet,
 
-    /// <summary>The kubelet cannot parse etcd's manifest, etcd rejects one of its flags, or its data directory is in no volume.</summary>
+    /// <summary>
+    /// The manifest of etcd or the API server cannot be parsed, or has a flag that is rejected. Or etcd's data directory is in no volume.
+    /// </summary>
     ManifestInvalid,
 
-    /// <summary>The kubelet cannot start etcd's pod, for a reason that has no finding of its own.</summary>
+    /// <summary>The kubelet cannot start the pod of etcd or the API server, for a reason that has no finding of its own.</summary>
     PodNotStarted,
 
     /// <summary>The manifest folder has a second file that defines the etcd pod.</summary>
@@ -165,7 +167,7 @@ public enum EtcdFindingId
     /// <summary>etcd's user does not own the data.</summary>
     DataOwnerWrong,
 
-    /// <summary>etcd was killed for lack of memory.</summary>
+    /// <summary>etcd or the API server was killed for lack of memory.</summary>
     OutOfMemory,
 
     /// <summary>A host's clock differs from those of the other hosts.</summary>
@@ -195,7 +197,7 @@ public enum EtcdFindingId
     /// <summary>An API server's --etcd-servers does not lead to this cluster, or has endpoints that are not members.</summary>
     ApiServerEndpointsWrong,
 
-    /// <summary>An API server does not answer requests, although etcd is healthy.</summary>
+    /// <summary>An API server does not answer requests, although etcd is healthy. It may only need time after an outage.</summary>
     ApiServerNotReady,
 
     /// <summary>A setting endangers the data or the security of the cluster, such as <c>--force-new-cluster</c>.</summary>

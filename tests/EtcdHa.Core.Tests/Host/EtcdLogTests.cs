@@ -1,5 +1,6 @@
 using System.Globalization;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Logs;
 
 namespace EtcdHa.Core.Tests.Host;
 
@@ -30,9 +31,9 @@ public sealed class EtcdLogTests
     {
         const string Ready = """{"level":"info","msg":"ready to serve client requests"}""";
 
-        Assert.Equal("", EtcdLog.LastErrors([Capnslog, Ready], isRunning: true));
-        Assert.Equal(FatalMessage, EtcdLog.LastErrors([Ready, Capnslog], isRunning: true));
-        Assert.Equal(FatalMessage, EtcdLog.LastErrors([Capnslog, Ready], isRunning: false));
+        Assert.Equal("", EtcdLog.LastErrors(Parse([Capnslog, Ready]), isRunning: true));
+        Assert.Equal(FatalMessage, EtcdLog.LastErrors(Parse([Ready, Capnslog]), isRunning: true));
+        Assert.Equal(FatalMessage, EtcdLog.LastErrors(Parse([Capnslog, Ready]), isRunning: false));
     }
 
     [Fact]
@@ -57,7 +58,7 @@ public sealed class EtcdLogTests
     [InlineData(false, "flag provided but not defined: -no-such")]
     [InlineData(true, "")]
     public void Without_an_error_the_last_line_is_reported_only_if_etcd_is_not_running(bool isRunning, string words)
-        => Assert.Equal(words, EtcdLog.LastErrors([Chatter, "", "flag provided but not defined: -no-such"], isRunning));
+        => Assert.Equal(words, EtcdLog.LastErrors(Parse([Chatter, "", "flag provided but not defined: -no-such"]), isRunning));
 
     [Fact]
     public void A_flag_error_is_reported_instead_of_the_usage_text()
@@ -106,11 +107,12 @@ public sealed class EtcdLogTests
 
     [Theory]
     [InlineData("flag provided but not defined: -quota-backend-byte", "--quota-backend-byte=")]
+    [InlineData("Error: unknown flag: --typo", "--typo=")]
     [InlineData("invalid value \"8GB\" for flag -quota-backend-bytes: parse error", "--quota-backend-bytes=8GB")]
     [InlineData("invalid boolean value \"yes\" for -enable-pprof: parse error", "--enable-pprof=yes")]
     [InlineData("""{"level":"warn","msg":"failed to verify flags","error":"--election-timeout[100ms] is too short"}""", "")]
     public void A_rejected_flag_is_found_before_the_usage_text(string line, string flag)
-        => Assert.Equal(flag, EtcdLog.RejectedFlag(EtcdLog.Parse([line, "Usage:", "  etcd [flags]"]))?.Flag);
+        => Assert.Equal(flag, EtcdLog.RejectedFlag(Parse([line, "Usage:", "  etcd [flags]"]))?.Flag);
 
     [Fact]
     public void The_errors_of_a_clean_stop_are_ignored_but_not_those_of_the_next_start()
@@ -138,7 +140,9 @@ public sealed class EtcdLogTests
         6)]
     [InlineData("""{"level":"warn","msg":"slow request","key":"is lower than determined cluster version: 3.9"}""", null)]
     public void The_version_of_data_that_is_too_new_is_read_from_the_fatal_error(string line, int? minor)
-        => Assert.Equal(minor, EtcdLog.RefusedDataMinor(EtcdLog.Parse([line])));
+        => Assert.Equal(minor, EtcdLog.RefusedDataMinor(Parse([line])));
 
-    private static string Of(params string[] lines) => EtcdLog.LastErrors(lines, isRunning: false);
+    private static IEnumerable<LogLine> Parse(string[] records) => ContainerLines.Join(records).Select(LogLine.Parse);
+
+    private static string Of(params string[] lines) => EtcdLog.LastErrors(Parse(lines), isRunning: false);
 }

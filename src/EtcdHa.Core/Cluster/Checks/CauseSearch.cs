@@ -16,7 +16,6 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
 {
     private static readonly ExpectedFiles NoFiles = new(null, false, null, null, new Dictionary<string, StagedKey>());
 
-    private static readonly TimeSpan KubeletStartTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<string, string> _failures = new(StringComparer.Ordinal);
@@ -67,7 +66,7 @@ internal sealed class CauseSearch(EtcdTopology topology, ClusterHosts hosts, Tim
             return first;
         }
 
-        await Task.Delay(KubeletStartTime, clock, CancellationToken.None);
+        await Task.Delay(PodChecks.KubeletStartTime, clock, CancellationToken.None);
         return await QueryAsync(member, suspects, cancellationToken);
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Host;
@@ -45,11 +44,9 @@ internal sealed partial record HostSymptoms(HostEtcd Etcd, EtcdUnit? Unit, LogLi
             }
 
             string[] lines = PodLog.Records(StaticPodKind.Etcd, answer);
-
-            // An exit from before the manifest was written says nothing about that manifest. Its time is rounded down to a second.
-            if (answer.Of(etcd).HasExited && uint.TryParse(answer.Value("manifest-time"), CultureInfo.InvariantCulture, out uint written))
+            if (answer.Of(etcd).HasExited && ManifestTimeOf(answer) is { } written)
             {
-                lines = [.. EtcdLog.Since(lines, DateTimeOffset.FromUnixTimeSeconds(written + 1L))];
+                lines = [.. EtcdLog.Since(lines, written)];
             }
 
             LogLine[] log = PodLog.Parse(lines, answer);

@@ -14,6 +14,9 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <param name="host">The host's name in a sentence.</param>
 internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[] results, HostAnswer answer)
 {
+    /// <summary>How long to wait before a second query, if <see cref="HasKubeletJustFailed"/>.</summary>
+    public static readonly TimeSpan KubeletStartTime = TimeSpan.FromSeconds(2);
+
     private static readonly Dictionary<EtcdHostCheckKind, string> Subjects = new()
     {
         [EtcdHostCheckKind.Address] = "the address",
@@ -48,9 +51,10 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
     public bool? HasImage { get; set; }
 
     /// <summary>Looks for the manifest's image, if the kubelet should have started the pod from it, and has not; otherwise null.</summary>
-    public HostQuery<string>? ImageQuery => IsDown && IsKubeletRunning && symptoms.LastLine is null && Image is { } image
-        ? ImagePuller.ToolOf(answer.Of(KubeletFacts.Query))?.Query(image)
-        : null;
+    public HostQuery<string>? ImageQuery
+        => IsDown && IsKubeletRunning && Image is { } image && (symptoms.LastLine is null || symptoms.PullError(image) is not null)
+            ? ImagePuller.ToolOf(answer.Of(KubeletFacts.Query))?.Query(image)
+            : null;
 
     /// <summary>Whether the kubelet runs, but perhaps only for the moment before its next failure.</summary>
     public bool HasKubeletJustFailed => IsDown && IsKubeletRunning && symptoms.KubeletLogs("Failed with result");
@@ -60,11 +64,11 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
         .Where(same => Subjects.ContainsKey(same.Key) && same.All(result => result.Severity == EtcdCheckSeverity.Passed))
         .Select(same => Subjects[same.Key]);
 
+    public bool IsKubeletRunning => answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
+
     private StaticPodKind Pod => symptoms.Pod;
 
     private string? Image => ManifestDifference.ImageOf(symptoms.Manifest ?? "");
-
-    private bool IsKubeletRunning => answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
 
     public CheckResult? Failed(EtcdHostCheckKind kind)
         => Array.Find(results, result => result.Check == kind && result.Severity == EtcdCheckSeverity.Error);
@@ -72,7 +76,7 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
     public PodFault Of(EtcdFindingId id, CheckResult failed, bool stops)
     {
         PodFault fault = failed.Commands.Count == 0
-            ? new(id, failed.Finding, stops ? Effect.RestartsEtcd : Effect.ChangesHost, failed.Remedy)
+            ? new(id, failed.Finding, stops && Pod == StaticPodKind.Etcd ? Effect.RestartsEtcd : Effect.ChangesHost, failed.Remedy)
             : new(id, failed.Finding, Effect.ChangesHost, failed.Remedy, [.. failed.Commands, Start]);
         return fault with { StopsPod = stops };
     }
@@ -205,14 +209,24 @@ internal sealed class PodChecks(string host, PodSymptoms symptoms, CheckResult[]
         };
     }
 
-    // After a crash, the kubelet only repeats that it is backing off.
     public PodFault? OfPod()
-        => IsDown && symptoms.PodErrors.LastOrDefault() is { } error && !symptoms.HasFatalError
-            && !error.Contains("CrashLoopBackOff", StringComparison.Ordinal)
-            ? new(
-                PodNotStarted, $"the kubelet cannot start {Pod}'s pod{Quote(error)}",
-                Effect.MayStartPod, $"Remove the reason for that error on {host}. The kubelet keeps trying.")
-            : null;
+    {
+        if (!IsDown || symptoms.PodErrors.LastOrDefault() is not { } error || symptoms.HasJustFailed)
+        {
+            return null;
+        }
+
+        // After a crash, the kubelet only repeats that it is backing off. An image may have been imported since the last attempt.
+        bool isImported = HasImage == true && NamesImage(error) && PodSymptoms.IsPullError(error);
+        if (error.Contains("CrashLoopBackOff", StringComparison.Ordinal) || isImported)
+        {
+            return null;
+        }
+
+        return new(
+            PodNotStarted, $"the kubelet cannot start {Pod}'s pod{Quote(error)}",
+            Effect.MayStartPod, $"Remove the reason for that error on {host}. The kubelet keeps trying.");
+    }
 
     public PodFault? OfSlowPull() => HasImage == false
         ? new(ImageNotPulled, $"the image {Image} is not on the host yet", Effect.MayStartPod, PullRemedy()) { IsFinal = false }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
@@ -26,6 +27,9 @@ internal partial record PodSymptoms(StaticPodKind Pod, bool IsRunning, string? M
 
     public bool HasFatalError => Log.Any(line => line.Level == EtcdLogLevel.Fatal);
 
+    /// <summary>Whether a fatal error is as recent as the <see cref="KubeletLog"/>, or may be.</summary>
+    public bool HasJustFailed => Log.Any(line => line.Level == EtcdLogLevel.Fatal && !(line.Age > EtcdLog.Recent));
+
     /// <summary>The messages that explain why the process has exited or is failing; empty if there are none.</summary>
     public string LastErrors => EtcdLog.LastErrors(Log, IsRunning);
 
@@ -50,14 +54,22 @@ internal partial record PodSymptoms(StaticPodKind Pod, bool IsRunning, string? M
             cut -c1-2000 | sed 's/^/kubelet-log|/'
         """;
 
+    /// <summary>Returns a time after the manifest was written. An exit before that says nothing about the manifest.</summary>
+    public static DateTimeOffset? ManifestTimeOf(HostAnswer answer)
+        => uint.TryParse(answer.Value("manifest-time"), CultureInfo.InvariantCulture, out uint written)
+            ? DateTimeOffset.FromUnixTimeSeconds(written + 1L)
+            : null;
+
     public static string[] KubeletLogOf(HostAnswer answer) => [.. answer.Values("kubelet-log").Where(line => !WorkloadUid().IsMatch(line))];
 
     public static LogLine? OutOfMemoryOf(HostAnswer answer)
         => PodLog.Parse(answer.Values("oom").Take(1), answer) is [var line] ? line with { IsOfEarlierContainer = false } : null;
 
+    public static bool IsPullError(string error) => PullFailure().IsMatch(error);
+
     /// <summary>Returns the kubelet's first error about pulling the pod's image or the sandbox image; null if there is none.</summary>
     public string? PullError(string image) => PodErrors.FirstOrDefault(
-        error => PullFailure().IsMatch(error)
+        error => IsPullError(error)
             && (error.Contains(image, StringComparison.Ordinal) || error.Contains("sandbox image", StringComparison.Ordinal)));
 
     public bool KubeletLogs(string words) => KubeletLog.Any(line => line.Contains(words, StringComparison.OrdinalIgnoreCase));

@@ -12,11 +12,16 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks that etcd's ports are free or used by this member's own etcd, and that no other etcd is running on the host.</summary>
 internal sealed class PortCheck : IHostCheck
 {
+    public HostQuery Query(CheckSubject subject) => new(Script(subject.Topology.DataDirectory, Desired(subject).Select(w => w.Key.Port)))
+    {
+        Needs = subject.Kind.HasStaticPod ? [HostEtcd.ManifestQuery] : [HostEtcd.ManifestQuery, EtcdProcess.Query(subject.Topology)],
+    };
+
     // Of an etcd's command line, the script reports only the name and the data directory, because other arguments may contain secrets.
-    public HostQuery Query(CheckSubject subject) => new(ProcessScan.Functions + $$"""
-        data={{PosixShell.Quote(subject.Topology.DataDirectory)}}
+    public static string Script(string dataDirectory, IEnumerable<int> ports) => ProcessScan.Functions + $$"""
+        data={{PosixShell.Quote(dataDirectory)}}
         owner=$(stat -L -c %u -- "$data" 2>/dev/null) || owner=0
-        ports={{PosixShell.Quote(string.Join('|', Desired(subject).Select(w => w.Key.Port).Distinct()))}}
+        ports={{PosixShell.Quote(string.Join('|', ports.Distinct()))}}
         if command -v ss >/dev/null; then name=ss
             # ss finds no owner for the socket of a process that starts or exits meanwhile, such as a crash-looping etcd.
             for pause in 0.2 0.5 0; do
@@ -45,10 +50,20 @@ internal sealed class PortCheck : IHostCheck
             printf '%s\n' "$arguments" |
                 sed -n -e '/^--*\(name\|data-dir\)$/{' -e N -e 's/\n/=/' -e '}' -e "s/^--*\(name\|data-dir\)=/etcd|$pid|\1|/p"
         done
-        """.ReplaceLineEndings("\n"))
+        """.ReplaceLineEndings("\n");
+
+    /// <summary>Checks the port of an API server that is not running.</summary>
+    public static CheckResult OfApiServer(int port, HostAnswer answer)
     {
-        Needs = subject.Kind.HasStaticPod ? [HostEtcd.ManifestQuery] : [HostEtcd.ManifestQuery, EtcdProcess.Query(subject.Topology)],
-    };
+        Listener[] listeners =
+        [
+            .. from fields in answer.Rows("process", 3)
+               let text = $"{fields[2]} (process {fields[0]}{(fields[1].Length == 0 ? "" : ", " + fields[1])})"
+               select new Listener(IdOf(fields[0]), text, IsEtcd: false, IsOwn: fields[2] == StaticPodKind.ApiServer.Name, fields[1]),
+        ];
+        ListeningSocket? socket = ListeningSocket.Read(answer).FirstOrDefault(one => one.Port == port);
+        return OfPort("the API server", "the API server", ("secure", port), socket, listeners);
+    }
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
     {
@@ -62,12 +77,12 @@ internal sealed class PortCheck : IHostCheck
         // Ignore the sockets of processes that have already exited, such as a crash-looping etcd.
         ListeningSocket[] sockets =
             [.. ListeningSocket.Read(answer).Where(s => s.ProcessId is not { } id || Array.Exists(listeners, l => l.Id == id))];
-        string others = string.Join(", ", listeners.Where(l => l is { IsEtcd: true, IsMember: false }).Select(l => l.Text));
+        string others = string.Join(", ", listeners.Where(l => l is { IsEtcd: true, IsOwn: false }).Select(l => l.Text));
         return
         [
             .. Desired(subject).Select(desired => OfPort(
-                subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))),
-                listeners)),
+                "the member", $"{subject.Member.Name}'s own etcd", desired.Key,
+                Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))), listeners)),
             others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd instance is listening on the host")
                 : Warn(
                     EtcdHostCheckKind.OtherEtcd, "another etcd instance is listening on the host: " + others,
@@ -104,22 +119,24 @@ internal sealed class PortCheck : IHostCheck
             bool hasMemberSettings = name == subject.Member.Name && data == subject.Topology.DataDirectory;
             string text = $"{program} (process {id}{(user is null ? "" : ", user " + user)}{(unit.Length == 0 ? "" : ", " + unit)}"
                 + (isEtcd ? $", name {name ?? "default"}, data in {data ?? "an unknown directory"})" : ")");
-            int processId = int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
+            int processId = IdOf(id);
 
             // A service can have its settings in variables or in a file.
             bool isOwnService = !subject.Kind.HasStaticPod
                 && answer.Of(EtcdProcess.Query(subject.Topology)).Any(p => p.Id == processId && p.IsOf(subject.Topology, subject.Member));
-            yield return new(processId, text, isEtcd, IsMember: isOwnService || (isEtcd && user is null && hasMemberSettings), unit);
+            yield return new(processId, text, isEtcd, IsOwn: isOwnService || (isEtcd && user is null && hasMemberSettings), unit);
         }
     }
 
+    private static int IdOf(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int id) ? id : 0;
+
     private static CheckResult OfPort(
-        CheckSubject subject, (string Use, int Port) desired, ListeningSocket? socket, Listener[] listeners)
+        string owner, string ownProcess, (string Use, int Port) desired, ListeningSocket? socket, Listener[] listeners)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Port;
         string target = desired.Port.ToString(CultureInfo.InvariantCulture);
         string port = $"the {desired.Use} port {target}";
-        string another = $"assign a different {desired.Use} port to the member.";
+        string another = $"assign a different {desired.Use} port to {owner}.";
         Listener? holder = socket?.ProcessId is { } id ? Array.Find(listeners, l => l.Id == id) : null;
         CheckResult result = holder switch
         {
@@ -127,7 +144,7 @@ internal sealed class PortCheck : IHostCheck
             null => Error(
                 Kind, $"{port} is in use by an unknown process",
                 $"Run 'ss -ltnp' (package iproute2) to find the process that uses the port. Stop that process, or {another}"),
-            { IsMember: true } => Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}"),
+            { IsOwn: true } => Pass(Kind, $"{port} is in use by {ownProcess}, process {holder.Id}"),
             _ => Error(
                 Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
                 $"Stop the process that uses the port (and any service that starts that process), or {another}") with
@@ -138,7 +155,7 @@ internal sealed class PortCheck : IHostCheck
         return result with { Target = target, Value = holder?.Id };
     }
 
-    private sealed record Listener(int Id, string Text, bool IsEtcd, bool IsMember, string Unit)
+    private sealed record Listener(int Id, string Text, bool IsEtcd, bool IsOwn, string Unit)
     {
         // These services only start other programs, and must keep running.
         private static readonly string[] Launchers = ["ssh", "cron", "user@", "kubelet", "containerd", "docker", "crio", "rc-local"];

@@ -18,15 +18,21 @@ internal sealed class RuntimeCheck : IHostCheck
     private static readonly (string Word, string Unit)[] Services =
         [("containerd", "containerd.service"), ("crio", "crio.service"), ("docker", "docker.service")];
 
-    public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
-
-    public HostQuery Query(CheckSubject subject) => new("")
+    public static HostQuery Facts { get; } = new("")
     {
         Needs = [KubeletFacts.Query, KubeletInUse.Query],
         Steps = [.. Services.Select(service => new UnitStep(service.Unit, [], ""))],
     };
 
+    public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
+
+    public HostQuery Query(CheckSubject subject) => Facts;
+
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
+        => Evaluate(answer, subject.Kind == HostKind.Dedicated ? subject : null);
+
+    /// <param name="dedicated">Null for a Kubernetes node, about whose kubelet the topology says nothing.</param>
+    public static IEnumerable<CheckResult> Evaluate(HostAnswer answer, CheckSubject? dedicated)
     {
         KubeletFacts facts = answer.Of(KubeletFacts.Query);
         KubeletInUse? kubelet = answer.Of(KubeletInUse.Query);
@@ -47,10 +53,9 @@ internal sealed class RuntimeCheck : IHostCheck
                 "Install and start containerd or CRI-O, or Docker with cri-dockerd.")];
         }
 
-        // On a node, the topology says nothing about the kubelet.
-        if (subject.Kind != HostKind.Dedicated)
+        if (dedicated is not { } subject)
         {
-            return OfNode(subject, facts, kubelet, answer);
+            return OfNode(facts, kubelet, answer);
         }
 
         try
@@ -63,7 +68,7 @@ internal sealed class RuntimeCheck : IHostCheck
                 .. settings.Warnings.Select(warning => Warn(
                     EtcdHostCheckKind.ContainerRuntime, warning.TrimEnd('.'),
                     "Check the host's container runtime, or set kubelet.containerRuntimeEndpoint in the topology.")),
-                .. runtime is null ? [] : OfRuntime(subject, runtime, settings.Release, kubelet, answer),
+                .. runtime is null ? [] : OfRuntime(isDedicated: true, runtime, settings.Release, kubelet, answer),
             ];
         }
         catch (EtcdHostException e)
@@ -92,7 +97,7 @@ internal sealed class RuntimeCheck : IHostCheck
         return isAnyUp ? null : installed.Select(service => service.Unit).FirstOrDefault();
     }
 
-    private static IEnumerable<CheckResult> OfNode(CheckSubject subject, KubeletFacts facts, KubeletInUse? kubelet, HostAnswer answer)
+    private static IEnumerable<CheckResult> OfNode(KubeletFacts facts, KubeletInUse? kubelet, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.ContainerRuntime;
         KubeletRelease? release = KubeletRelease.Read(facts.Version ?? "");
@@ -114,20 +119,19 @@ internal sealed class RuntimeCheck : IHostCheck
                         RestartContainerd),
                 },
             ],
-            _ => OfRuntime(subject, runtime, release, kubelet, answer),
+            _ => OfRuntime(isDedicated: false, runtime, release, kubelet, answer),
         };
     }
 
     private static IEnumerable<CheckResult> OfRuntime(
-        CheckSubject subject, ObservedRuntime runtime, KubeletRelease? release, KubeletInUse? kubelet, HostAnswer answer)
+        bool isDedicated, ObservedRuntime runtime, KubeletRelease? release, KubeletInUse? kubelet, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.CgroupDriver;
         string version = runtime.Version is null ? "" : " " + runtime.Version;
         yield return Pass(
             EtcdHostCheckKind.ContainerRuntime, $"{runtime.Runtime}{version} at {runtime.Endpoint}", runtime.Runtime.ToString());
         bool isReported = runtime.ReportsDriver && release >= KubeletRelease.WithDriverFromRuntime;
-        bool willBeConfigured = kubelet is null && subject.Kind == HostKind.Dedicated
-            && !answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
+        bool willBeConfigured = kubelet is null && isDedicated && !answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         if (runtime.CgroupDriver is not { } driver)
         {
             yield break;
@@ -148,7 +152,7 @@ internal sealed class RuntimeCheck : IHostCheck
         else
         {
             string[] commands = Align(runtime, kubelet, answer);
-            string remedy = subject.Kind == HostKind.Dedicated
+            string remedy = isDedicated
                 ? $"Run Install-EtcdKubeletService to switch the kubelet to the {driver} cgroup driver. "
                     + $"Or select the {kubelet.CgroupDriver} driver in {runtime.DriverSetting} and restart the container runtime."
                 : $"Give both the same driver. The runtime's is in {runtime.DriverSetting}. If you change the kubelet's, also set it in "
@@ -160,7 +164,7 @@ internal sealed class RuntimeCheck : IHostCheck
             {
                 Value = driver,
                 ErrorId = nameof(EtcdError.CgroupDriverMismatch),
-                Commands = subject.Kind == HostKind.Dedicated ? [] : ShellSteps.Sudo(Effect.RestartsEtcd, commands),
+                Commands = isDedicated ? [] : ShellSteps.Sudo(Effect.RestartsEtcd, commands),
             };
         }
     }

@@ -9,12 +9,17 @@ namespace EtcdHa.Core.Cluster.Checks;
 /// <summary>Checks that swap is off, because by default the kubelet refuses to start while swap is on (failSwapOn).</summary>
 internal sealed class SwapCheck : IHostCheck
 {
+    public static HostQuery Facts { get; }
+        = new("sed -e 's/[[:space:]].*//' -e 's/^/swap|/' /proc/swaps") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] };
+
     public bool AppliesTo(HostKind kind) => kind.HasStaticPod;
 
-    public HostQuery Query(CheckSubject subject)
-        => new("sed -e 's/[[:space:]].*//' -e 's/^/swap|/' /proc/swaps") { Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")] };
+    public HostQuery Query(CheckSubject subject) => Facts;
 
     public IEnumerable<CheckResult> Evaluate(CheckSubject subject, HostAnswer answer)
+        => Evaluate(answer, KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn"));
+
+    public static IEnumerable<CheckResult> Evaluate(HostAnswer answer, bool allowsSwap)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Swap;
         const string Remedy = "etcd misses heartbeats when its memory is swapped out. Turn swap off, also for the next boot. "
@@ -34,7 +39,7 @@ internal sealed class SwapCheck : IHostCheck
         {
             yield return Pass(Kind, "no swap");
         }
-        else if (KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn"))
+        else if (allowsSwap)
         {
             yield return Warn(Kind, $"swap is enabled on {areas}; the kubelet is configured to allow swap", Remedy) with
             {

@@ -1,4 +1,5 @@
 using System.Text;
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -12,12 +13,40 @@ using static EtcdHa.EtcdFindingSeverity;
 namespace EtcdHa.Core.Cluster.Diagnosis;
 
 /// <summary>
-/// Diagnoses whether Kubernetes can use a healthy etcd. For an API server that does not work, it names the first broken link: the
-/// process, --etcd-servers, the connection, or a certificate.
+/// Diagnoses whether Kubernetes can use a healthy etcd. For an API server that does not work, it names the faults of its pod, and
+/// the first broken link: --etcd-servers, the connection, or a certificate.
 /// </summary>
 internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck host, ApiServerFacts server)
 {
+    private const string Down = "the API server does not work";
+
+    // kubeadm's startup probe ends an API server that has not become ready after about four minutes.
+    private static readonly TimeSpan LongestFailedStart = TimeSpan.FromMinutes(5);
+
+    private static TimeSpan RecoveryTime => RecentLogFindings.LongestRetry;
+
     private ApiServerAnswers Answers => host.Answers!;
+
+    private ApiServerPod Pod => Answers.Pod;
+
+    /// <summary>
+    /// For how long one of the API server's members has had its present leader; <see cref="TimeSpan.MaxValue"/> if no log shows that.
+    /// </summary>
+    private TimeSpan EtcdUptime
+    {
+        get
+        {
+            IEnumerable<TimeSpan> uptimes =
+                from own in facts.OwnHosts
+                where facts.IsHealthy(own.Member) && Answers.Endpoints.Any(endpoint => (endpoint.Member ?? own.Member) == own.Member)
+                select own.RecentLog?.Of(LogEventKind.Ready, LogEventKind.Election).FirstOrDefault()?.Age ?? TimeSpan.MaxValue;
+            return uptimes.DefaultIfEmpty(TimeSpan.MaxValue).Max();
+        }
+    }
+
+    /// <summary>The last container, if it has exited soon after its start, although etcd was there all the time.</summary>
+    private PodRun? FailedStart
+        => Pod.LastRun is { } run && run.StartedAgo < EtcdUptime && run.StartedAgo - run.EndedAgo < LongestFailedStart ? run : null;
 
     private string Endpoints => string.Join(", ", Answers.Endpoints.Select(endpoint => endpoint.Url));
 
@@ -81,6 +110,19 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             IsCause = true,
             Runbook = isHeld ? null : Runbooks.For(ApiServerNotReady, facts.Topology),
         };
+    }
+
+    /// <summary>Returns the faults of an API server's pod that are reported.</summary>
+    public static IEnumerable<PodFault> FaultsOf(ControlPlaneCheck host)
+    {
+        // The checks have read a manifest that the kubelet may not use.
+        if (host is not { Answers: { } answers, ApiServer: not { OtherManifest: not null, Manifest: not null } })
+        {
+            return [];
+        }
+
+        // The steps for the expired certificate also start the kubelet.
+        return answers.Pod.Faults.Where(fault => fault.Id != KubeletDown || !answers.Expired.Contains(KubeadmNode.KubeletName));
     }
 
     public static ControlPlaneCheck? Listing(IEnumerable<ControlPlaneCheck> hosts)
@@ -179,8 +221,7 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
         return Answers.Works switch
         {
-            false when Answers.IsForbidden => [OfForbidden()],
-            false => [OfProcess() ?? OfEndpoints() ?? OfConnection() ?? OfExpiry() ?? OfCertificates() ?? OfIntactPath()],
+            false => [.. FaultsOf(host).Select(OfFault), OfLink() ?? OfKnownCause() ?? OfRecovery() ?? OfForbidden() ?? OfIntactPath()],
             null when Answers.HasTimedOut || !IsInUse(facts) =>
             [
                 new(
@@ -284,27 +325,45 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
             [facts.Commands.IfPresentDataIsWanted(restart), .. facts.NeedsRollback ? [] : RestoreAdvice.Of(facts)]);
     }
 
-    // An API server exits if it cannot reach etcd, so a missing process is the broken link only if nothing would start it.
-    private Finding? OfProcess() => server switch
+    private Finding OfFault(PodFault fault)
     {
-        { OtherManifest: { } copy, Manifest: not null } => Broken(
+        Proposal step = OnHost("", fault.Commands) with { Description = fault.Remedy, Effects = fault.Effects | Effect.StartsControlPlane };
+        if (fault.Commands.Count == 0)
+        {
+            step = step with { Instructions = Message.Empty };
+        }
+        else if (fault.Id == PortInUse)
+        {
+            step = step.If(Questions.ProgramIsUnwanted);
+        }
+
+        return new(fault.Id, Severity, host.Host, fault.Evidence, step) { IsCause = true };
+    }
+
+    private Finding? OfLink()
+    {
+        // An API server that answers has reached etcd. Without a valid manifest, its endpoints and files are unknown.
+        if (Answers.IsForbidden || server is { Processes: [], Manifest: null })
+        {
+            return null;
+        }
+
+        return OfOtherManifest() ?? OfEndpoints() ?? OfConnection() ?? OfExpiry() ?? OfCertificates();
+    }
+
+    private Finding? OfOtherManifest()
+    {
+        if (server is not { OtherManifest: { } copy, Manifest: not null })
+        {
+            return null;
+        }
+
+        CommandLine[] move =
+            ShellSteps.Sudo(Effect.StopsApiServer | Effect.StartsControlPlane, $"mv -b -- {PosixShell.Word(copy)} {KubeadmNode.Folder}/");
+        return Broken(
             $"the kubelet may run {copy} instead of its manifest",
-            OnHost(
-                "Move that file out of the folder.",
-                [
-                    .. ShellSteps.Sudo(
-                        Effect.StopsApiServer | Effect.StartsControlPlane, $"mv -b -- {PosixShell.Word(copy)} {KubeadmNode.Folder}/"),
-                    ShellSteps.RestartKubelet,
-                ])),
-        { Processes: [], IsKubeletRunning: false } => Broken(
-            "neither it nor the kubelet is running",
-            OnHost("Start the kubelet.", ShellSteps.Sudo(Effect.MayStartPod | Effect.StartsControlPlane, "systemctl enable --now kubelet")),
-            ReadLog()),
-        { Processes: [], Manifest: null } => Broken(
-            $"{ApiServerFacts.Path} is invalid, or lacks --etcd-servers",
-            Proposals.Manual(Effect.StartsControlPlane, $"Correct that file on {host.Host}. Do not leave a copy in its folder.")),
-        _ => null,
-    };
+            OnHost("Move that file out of the folder.", [.. move, ShellSteps.RestartKubelet]));
+    }
 
     private Finding? OfEndpoints()
     {
@@ -370,8 +429,43 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         return Broken($"certificates have expired ({string.Join(", ", Answers.Expired)})", renew);
     }
 
-    private Finding OfForbidden() => new(
-        ApiServerNotReady, Severity, host.Host, $"the API server answers, but admin.conf has no permissions: {Answers.Problem}",
+    private Finding? OfKnownCause()
+    {
+        if (FaultsOf(host).FirstOrDefault() is { } fault)
+        {
+            return NotReady($"{Down}: {Answers.Problem}", ReadLog()) with { CausedBy = fault.Id };
+        }
+
+        if (host.Objects is { Unreadable: [_, ..] } || facts.View.Alarms.Any())
+        {
+            EtcdFindingId cause = facts.View.Alarms.Any() ? AlarmActive : ObjectsUnreadable;
+            return NotReady($"{Down}: {Answers.Problem}{Log()}") with { CausedBy = cause };
+        }
+
+        return null;
+    }
+
+    // In a crash loop, the process is always new.
+    private Finding? OfRecovery()
+    {
+        TimeSpan uptime = Pod.Uptime ?? TimeSpan.MaxValue;
+        TimeSpan age = uptime < EtcdUptime ? uptime : EtcdUptime;
+        if (age >= RecoveryTime || FailedStart is not null)
+        {
+            return null;
+        }
+
+        string since = uptime < EtcdUptime ? "it started" : "etcd returned";
+        string seconds = Plural.Of((long)Math.Max(1, age.TotalSeconds), "second");
+        Proposal wait = Proposals.Manual(Effect.Reads, "Wait, and then check the status again. The API server can need two minutes.");
+        return NotReady(
+            $"the API server is probably still recovering, because {since} only {seconds} ago. So far, it does not work: {Answers.Problem}",
+            wait, Start().If(Questions.ApiServerStaysDown));
+    }
+
+    // A new API server refuses requests until it has read the role bindings.
+    private Finding? OfForbidden() => !Answers.IsForbidden || Pod.Uptime < RecoveryTime ? null : NotReady(
+        $"the API server answers, but admin.conf has no permissions: {Answers.Problem}",
         Restart().If(Questions.DataWasReplaced),
         CreateRoleBinding().If(Questions.RoleBindingIsMissing));
 
@@ -384,31 +478,39 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
 
     private Finding OfIntactPath()
     {
-        string log = Answers.LastErrors.Length > 0 ? $". Its log: {Answers.LastErrors}" : "";
-        if (host.Objects is { Unreadable: [_, ..] } || facts.View.Alarms.Any())
+        Proposal start = Start() with { Sequel = "An API server needs up to a minute to start." };
+        if (Pod.Uptime is null && Pod.LastRun?.EndedAgo > EtcdUptime)
         {
-            return new(ApiServerNotReady, Severity, host.Host, $"the API server does not work: {Answers.Problem}{log}")
-            {
-                CausedBy = facts.View.Alarms.Any() ? AlarmActive : ObjectsUnreadable,
-            };
+            return NotReady($"{Down}: it exited before etcd returned, and the kubelet has not started it again", start, ReadLog());
         }
 
-        Proposal start = server.Processes is []
-            ? OnHost("End the kubelet's delay between restarts.", ShellSteps.RestartKubelet) with { Effects = Effect.StartsControlPlane }
-            : Restart();
+        string log = Log();
         if (log.Length > 0)
         {
             start = start with { Description = "Remove any cause that the log names and that still exists. " + start.Description };
         }
 
-        return new(
-            ApiServerNotReady, Severity, host.Host,
-            $"the API server does not work, although no fault was found on its path to etcd: {Answers.Problem}{log}",
-            start with { Sequel = "An API server needs up to a minute to start." }, ReadLog());
+        string ruledOut = Pod.RuledOut.Count > 0 ? $". Ruled out: {string.Join(", ", Pod.RuledOut)}" : "";
+        return NotReady($"{Down}, although no fault was found on its path to etcd: {Answers.Problem}{log}{ruledOut}", start, ReadLog());
     }
 
+    private string Log()
+    {
+        string log = Pod.LastErrors.Length > 0 ? $". Its log: {Pod.LastErrors}" : "";
+        return Pod.Uptime is not null && FailedStart is { LastErrors.Length: > 0 } run
+            ? $"{log}. It also exited soon after its previous start: {run.LastErrors}"
+            : log;
+    }
+
+    private Finding NotReady(string evidence, params IEnumerable<Proposal> steps)
+        => new(ApiServerNotReady, Severity, host.Host, evidence, steps);
+
     private Finding Broken(string reason, params IEnumerable<Proposal> steps)
-        => new(ApiServerNotReady, Severity, host.Host, $"the API server does not work: {reason}", steps) { IsCause = true };
+        => NotReady($"{Down}: {reason}", steps) with { IsCause = true };
+
+    private Proposal Start() => server.Processes is []
+        ? OnHost("End the kubelet's delay between restarts.", ShellSteps.RestartKubelet) with { Effects = Effect.StartsControlPlane }
+        : Restart();
 
     private Proposal Redirect()
     {

@@ -23,8 +23,8 @@ internal static class CauseFindings
         .Select(cause => FindingOf(facts, cause, facts.HasQuorum ? Warning : Critical));
 
     /// <summary>Reports the faults that have not stopped a member yet.</summary>
-    public static IEnumerable<Finding> OfHazards(ClusterFacts facts)
-        => facts.Causes.Causes.Where(cause => cause.Stops.Count == 0).Select(cause => FindingOf(facts, cause, Warning));
+    public static IEnumerable<Finding> OfHazards(ClusterFacts facts) => facts.Causes.Causes
+        .Where(cause => cause.Stops.Count == 0 && !StopsApiServer(facts, cause)).Select(cause => FindingOf(facts, cause, Warning));
 
     public static IEnumerable<Finding> OfDamage(ClusterFacts facts) => facts.OwnHosts.SelectMany(host => OfDamage(facts, host));
 
@@ -53,6 +53,10 @@ internal static class CauseFindings
         };
         yield return new Finding(DataDamaged, facts.HasQuorum ? Warning : Critical, host.Member.Name, evidence) { IsCause = true };
     }
+
+    // The same fault is then reported as the cause of that.
+    private static bool StopsApiServer(ClusterFacts facts, HostCause cause) => facts.ControlPlane.Any(
+        host => host.Member == cause.Member && ApiServerFindings.FaultsOf(host).Any(fault => fault.Evidence == cause.Evidence));
 
     // The expired certificate has its own finding, whose steps also start the kubelet.
     private static bool FollowsFromExpiry(ClusterFacts facts, HostCause cause)

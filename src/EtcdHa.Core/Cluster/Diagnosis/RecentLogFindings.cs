@@ -19,8 +19,8 @@ internal static class RecentLogFindings
 
     private const string InPeriod = "in the last 15 minutes";
 
-    // gRPC waits at most this long before it connects again.
-    private static readonly TimeSpan LongestRetry = TimeSpan.FromMinutes(2);
+    /// <summary>gRPC waits at most this long before it connects again.</summary>
+    public static readonly TimeSpan LongestRetry = TimeSpan.FromMinutes(2);
 
     public static IEnumerable<Finding> Of(ClusterFacts facts) =>
     [

@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Host;
@@ -122,8 +123,8 @@ internal sealed record ApiServerAnswers(IReadOnlyList<ApiServerEndpoint> Endpoin
     /// <summary>The names of kubeadm's other certificates that have expired.</summary>
     public IReadOnlyList<string> Expired { get; init; } = [];
 
-    /// <summary>From the API server's log; empty if it has none.</summary>
-    public string LastErrors { get; init; } = "";
+    /// <summary>Examined only if the API server does not work.</summary>
+    public ApiServerPod Pod { get; init; } = ApiServerPod.Unknown;
 
     /// <summary>Whether an endpoint is a member, or leads to one.</summary>
     public bool UsesCluster => ApiServerEndpoint.UseOf(Endpoints) == EtcdUse.ThisCluster;

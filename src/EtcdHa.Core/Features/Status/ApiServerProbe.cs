@@ -1,3 +1,4 @@
+using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
@@ -15,14 +16,6 @@ namespace EtcdHa.Core.Features.Status;
 internal sealed class ApiServerProbe(
     ClusterFacts facts, ControlPlaneCheck host, ControlPlaneHost opened, IEtcdClusterClient etcd, TimeProvider clock)
 {
-    // The UID of a static pod has no dashes. Other Pods can also have a container named kube-apiserver.
-    private static readonly HostQuery<string[]> LogQuery = new(
-        """
-        find -L /var/log/pods -path '*/kube-apiserver/*.log' ! -path '*-????-????-????-????????????/*' -type f -mmin -10 2>/dev/null |
-            xargs -r ls -1trL | tail -n 2 | xargs -r tail -q -n 40 | cut -c1-4000 | sed 's/^/apiserver-log|/'
-        """.ReplaceLineEndings("\n"),
-        answer => answer.Values("apiserver-log"));
-
     private readonly ApiServerFacts _server = host.ApiServer!;
     private readonly HostSession _session = opened.Session;
 
@@ -142,12 +135,17 @@ internal sealed class ApiServerProbe(
     private async Task<ApiServerAnswers> WithEvidenceAsync(ApiServerAnswers answers, CancellationToken cancellationToken)
     {
         HostQuery<KubeadmNode> files = KubeadmNode.Query(Topology.ControlPlaneCertificatesDirectory);
-        HostAnswer answer = await _session.QueryAsync([LogQuery, files], cancellationToken, mayFail: true);
-        KubeadmNode node = answer.Of(files);
-        return answers with
+        KubeadmNode node = (await _session.QueryAsync([files], cancellationToken, mayFail: true)).Of(files);
+        answers = answers with { Expired = [.. node.Certificates.Keys.Where(name => node.HasExpired(name, facts.Now))] };
+        if (answers.Works != false)
         {
-            LastErrors = EtcdLog.LastErrors(answer.Of(LogQuery), isRunning: _server.Processes.Count > 0),
-            Expired = [.. node.Certificates.Keys.Where(name => node.HasExpired(name, facts.Now))],
+            return answers;
+        }
+
+        var search = new ApiServerSearch(_session, host.Host, ApiServerHost.UrlOf(_server.Manifest).Port, clock)
+        {
+            NodeName = Topology.ManagedBy == EtcdManager.Kubeadm ? host.Member?.Name : null,
         };
+        return answers with { Pod = await FactLimits.OrAsync(search.RunAsync(cancellationToken), _ => ApiServerPod.Unknown) };
     }
 }

@@ -25,7 +25,7 @@ internal sealed partial record LogLine(EtcdLogLevel? Level, string Text, string 
     /// <summary>Whether the kubelet has started another container since.</summary>
     public bool IsOfEarlierContainer { get; init; }
 
-    /// <summary>Whether this is the error of Go's flag package for an invalid flag. etcd's usage text follows it.</summary>
+    /// <summary>Whether this is the error of etcd or the API server for an invalid flag. A usage text may follow it.</summary>
     public bool IsFlagError => FlagError().IsMatch(Text);
 
     /// <summary>Whether this is a line of the stack trace that follows a Go panic.</summary>
@@ -149,7 +149,7 @@ internal sealed partial record LogLine(EtcdLogLevel? Level, string Text, string 
         RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Header();
 
-    [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value )")]
+    [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value |[Ee]rror: unknown flag: )")]
     private static partial Regex FlagError();
 
     [GeneratedRegex(@"^(goroutine \d+ .*\]:|\[signal .*\]|created by \S+.*|\S+\.(go|s):\d+( .*)?|(panic|[^\s.]+\.\S+)\([^()]*\))$")]

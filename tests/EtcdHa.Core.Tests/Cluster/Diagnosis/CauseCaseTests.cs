@@ -44,7 +44,14 @@ public sealed class CauseCaseTests
     [Fact(Explicit = true)]
     public async Task Record()
     {
-        CauseCase one = CaseOf(Environment.GetEnvironmentVariable("ETCDHA_RECORDING"));
+        string recording = Environment.GetEnvironmentVariable("ETCDHA_RECORDING")!;
+        if (ApiServerCases.Recorded.TryGetValue(recording, out EtcdFindingId? fault))
+        {
+            await RecordApiServerAsync(recording, fault);
+            return;
+        }
+
+        CauseCase one = CaseOf(recording);
         IReadOnlyList<HostCause> causes = [];
         for (int attempt = 0; attempt < RecordingAttempts; attempt++)
         {
@@ -60,6 +67,23 @@ public sealed class CauseCaseTests
         }
 
         Assert.Fail($"Expected only {one.Cause}, but found: {string.Join("; ", causes.Select(cause => $"{cause.Id}: {cause.Evidence}"))}");
+    }
+
+    private static async Task RecordApiServerAsync(string recording, EtcdFindingId? fault)
+    {
+        for (int attempt = 0; attempt < RecordingAttempts; attempt++)
+        {
+            RecordedAnswers answers = await RecordedAnswers.RecordApiServerAsync();
+            answers.Save(recording);
+            if (answers.ReplayApiServer().Faults.SingleOrDefault()?.Id == fault)
+            {
+                return;
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), TestContext.Current.CancellationToken);
+        }
+
+        Assert.Fail($"Expected {fault}.");
     }
 
     private static CauseCase CaseOf(string? recording) => CauseCases.Recorded.Single(one => one.Recording == recording);

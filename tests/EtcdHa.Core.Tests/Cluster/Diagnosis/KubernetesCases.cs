@@ -19,9 +19,9 @@ internal static class KubernetesCases
     private const string Balancer = "https://etcd.example:2379";
 
     private static readonly KubernetesUse Used = new(HasData: true, [Address], [Address]);
-    private static readonly KubernetesUse Idle = Used with { Leases = [] };
+    public static readonly KubernetesUse Idle = Used with { Leases = [] };
 
-    private static readonly ApiServerFacts Running = new(
+    public static readonly ApiServerFacts Running = new(
         ApiServerManifest.Read(ApiServerManifestTests.OfKubeadm), ApiServerManifestTests.OfKubeadm, PathState.Absent, [new(1, 1, [])],
         true);
 
@@ -69,7 +69,6 @@ internal static class KubernetesCases
         ["kubernetes: one of two manifests was moved away"] = () => With(
             Used with { Leases = ["10.0.0.21"] }, Host(Absent, answers: null) with { HasAdminConfig = true }),
         ["kubernetes: the manifest was moved away"] = () => With(Idle, Host(Absent, answers: null)),
-        ["kubernetes: the kubelet is stopped"] = () => With(Idle, Host(Exited with { IsKubeletRunning = false }, Down)),
         ["kubernetes: old endpoints"] = () => With(Idle, Host(Exited, OldEndpoints)),
         ["kubernetes: old endpoints on an unlisted host"] = () => With(Used, OnMember(Host(Exited, OldEndpoints))),
         ["kubernetes: a closed client port"]
@@ -78,7 +77,7 @@ internal static class KubernetesCases
             = () => With(Idle, Host(Exited, Down) with { Certificates = [Client(EtcdCertificateState.Expired, "expired")] }),
         ["kubernetes: a restart is needed, and the encryption configuration is newer than the API server"] = () => With(
             Used, Host(WithNewerEncryption, Working with { CacheRevision = 900, EtcdRevision = 200 })),
-        ["kubernetes: no broken link"] = () => With(Idle, Host(Exited, Down with { LastErrors = "unknown flag: --typo" })),
+        ["kubernetes: no broken link"] = () => With(Idle, Host(Exited, Down with { Pod = new([], [], "unknown flag: --typo") })),
         ["kubernetes: a dead control plane endpoint"] = ()
             => With(Used, Host(Running, Working with { EndpointError = "no route to host" })),
         ["kubernetes: the API server uses another etcd"] = () => With(Idle, Host(Running, Behind(isOfCluster: false))),
@@ -128,14 +127,14 @@ internal static class KubernetesCases
 
     private static ApiServerAnswers Working => new([new("https://10.0.0.6:2379", First)]) { Works = true };
 
-    private static ApiServerAnswers Down => Working with { Works = false, Problem = "it is not running" };
+    public static ApiServerAnswers Down => Working with { Works = false, Problem = "it is not running" };
 
     private static ApiServerAnswers OldEndpoints => Down with { Endpoints = [new("https://10.0.0.5:2379", null) { Error = "no route" }] };
 
     private static ApiServerAnswers Behind(bool isOfCluster)
         => Working with { Endpoints = [new(Balancer, null) { IsOfCluster = isOfCluster }] };
 
-    private static ControlPlaneCheck Host(ApiServerFacts server, ApiServerAnswers? answers)
+    public static ControlPlaneCheck Host(ApiServerFacts server, ApiServerAnswers? answers)
         => new("cp0", []) { Addresses = [Address], ApiServer = server, Answers = answers };
 
     private static ListedObjects Damaged
@@ -155,7 +154,7 @@ internal static class KubernetesCases
     private static ControlPlaneCheck OnMember(ControlPlaneCheck host)
         => host with { Host = First.Name, Member = First, IsListed = false, Addresses = [First.Address, Address] };
 
-    private static ClusterFacts With(KubernetesUse use, params ControlPlaneCheck[] hosts) => Healthy with
+    public static ClusterFacts With(KubernetesUse use, params ControlPlaneCheck[] hosts) => Healthy with
     {
         Topology = Healthy.Topology with { ControlPlane = hosts.Any(host => host.IsListed) ? [new("cp0")] : null },
         Kubernetes = use,

@@ -15,13 +15,13 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Tests.Cluster.Diagnosis;
 
 /// <summary>
-/// What lab hosts have answered to one <see cref="CauseSearch"/>. A replay gives each host's answers in their order and ignores the
-/// scripts. Record the answers again after a query has changed its output: see tests/Lab/record-causes.
+/// What lab hosts have answered to one <see cref="CauseSearch"/> or <see cref="ApiServerSearch"/>. A replay gives each host's answers in
+/// their order and ignores the scripts. After a query has changed its output, record them again with tests/Lab/record-causes.
 /// </summary>
 internal sealed class RecordedAnswers
 {
     private const string Header = "=== ";
-    private const string LogLine = "etcd-log|";
+    private const string ApiServerHost = "10.0.0.8";
     private const int KeptLogLines = 25;
 
     private static readonly string Folder = Path.Combine(
@@ -39,21 +39,11 @@ internal sealed class RecordedAnswers
 
     /// <summary>Searches the hosts of the running lab.</summary>
     /// <param name="facts">They decide which members are examined.</param>
-    public static async Task<RecordedAnswers> RecordAsync(ClusterFacts facts)
-    {
-        ConcurrentQueue<Answer> answers = [];
-        FoundCauses found = await SearchAsync(facts, TimeProvider.System, host => new FakeSshTransport(async (command, token) =>
-        {
-            DateTimeOffset sent = DateTimeOffset.UtcNow;
-            byte[] output = await RunOnLabHostAsync(host, command, token);
-            int? code = RemoteShellProtocol.Decode(output, command.Marker, out ReadOnlySpan<byte> content);
-            Assert.Equal(0, code);
-            answers.Enqueue(new(host, sent, DateTimeOffset.UtcNow, WithShortLog(Encoding.UTF8.GetString(content))));
-            return new(0, null, output, Array.Empty<byte>());
-        }));
-        Assert.Empty(found.Failures);
-        return new(answers);
-    }
+    public static Task<RecordedAnswers> RecordAsync(ClusterFacts facts)
+        => RecordAsync(async connect => Assert.Empty((await SearchAsync(facts, TimeProvider.System, connect)).Failures));
+
+    public static Task<RecordedAnswers> RecordApiServerAsync()
+        => RecordAsync(connect => SearchApiServerAsync(TimeProvider.System, connect));
 
     public void Save(string name)
     {
@@ -66,21 +56,15 @@ internal sealed class RecordedAnswers
     {
         // Every answer comes at once, so the search queries one host after another, and one clock can follow them all.
         var clock = new ReplayClock();
-        FoundCauses found = SearchAsync(facts, clock, Connect).GetAwaiter().GetResult();
+        FoundCauses found = SearchAsync(facts, clock, host => Connect(host, clock)).GetAwaiter().GetResult();
         Assert.Empty(found.Failures);
         return found;
+    }
 
-        ISshTransport Connect(string host)
-        {
-            Queue<Answer> left = new(_answers.Where(answer => answer.Host == host));
-            clock.Now = left.Peek().Sent;
-            return FakeSshTransport.Scripted(_ =>
-            {
-                Assert.True(left.TryDequeue(out Answer? next), $"The recording lacks an answer of {host}. Run tests/Lab/record-causes.");
-                clock.Now = next.Received;
-                return (0, next.Output, "");
-            });
-        }
+    public ApiServerPod ReplayApiServer()
+    {
+        var clock = new ReplayClock();
+        return SearchApiServerAsync(clock, host => Connect(host, clock)).GetAwaiter().GetResult();
     }
 
     /// <summary>Returns the checks of a member that is not healthy, from a host's first answer.</summary>
@@ -101,6 +85,40 @@ internal sealed class RecordedAnswers
                 [HostFirewall.ZoneQuery(member), .. CauseChecks.Queries(subject, isSuspect: true)], CancellationToken.None, mayFail: true);
             return new(subject, isSuspect: true, answer, clock: null);
         }
+    }
+
+    private FakeSshTransport Connect(string host, ReplayClock clock)
+    {
+        Queue<Answer> left = new(_answers.Where(answer => answer.Host == host));
+        clock.Now = left.Peek().Sent;
+        return FakeSshTransport.Scripted(_ =>
+        {
+            Assert.True(left.TryDequeue(out Answer? next), $"The recording lacks an answer of {host}. Run tests/Lab/record-causes.");
+            clock.Now = next.Received;
+            return (0, next.Output, "");
+        });
+    }
+
+    private static async Task<RecordedAnswers> RecordAsync(Func<Func<string, ISshTransport>, Task> search)
+    {
+        ConcurrentQueue<Answer> answers = [];
+        await search(host => new FakeSshTransport(async (command, token) =>
+        {
+            DateTimeOffset sent = DateTimeOffset.UtcNow;
+            byte[] output = await RunOnLabHostAsync(host, command, token);
+            int? code = RemoteShellProtocol.Decode(output, command.Marker, out ReadOnlySpan<byte> content);
+            Assert.Equal(0, code);
+            answers.Enqueue(new(host, sent, DateTimeOffset.UtcNow, WithShortLog(Encoding.UTF8.GetString(content))));
+            return new(0, null, output, Array.Empty<byte>());
+        }));
+        return new(answers);
+    }
+
+    private static async Task<ApiServerPod> SearchApiServerAsync(TimeProvider clock, Func<string, ISshTransport> connect)
+    {
+        await using ClusterHosts hosts = HostsOf(connect);
+        HostSession session = await hosts.OpenAsync(FactEdits.Healthy.Topology.Members.Single(m => m.Address == ApiServerHost), default);
+        return await new ApiServerSearch(session, "cp0", port: 6443, clock).RunAsync(CancellationToken.None);
     }
 
     private static string PathOf(string name) => Path.Combine(Folder, name + ".txt");
@@ -131,11 +149,12 @@ internal sealed class RecordedAnswers
         return output.ToArray();
     }
 
-    // etcd's log would be most of a recording.
+    // A pod's log would be most of a recording.
     private static string WithShortLog(string output)
     {
         string[] lines = output.Split('\n');
-        IEnumerable<int> log = Enumerable.Range(0, lines.Length).Where(i => lines[i].StartsWith(LogLine, StringComparison.Ordinal));
+        IEnumerable<int> log =
+            Enumerable.Range(0, lines.Length).Where(i => lines[i].Split('|')[0] is "etcd-log" or "kube-apiserver-log");
         HashSet<int> dropped = [.. log.SkipLast(KeptLogLines)];
         return string.Join('\n', lines.Where((_, i) => !dropped.Contains(i)));
     }

@@ -64,7 +64,7 @@ public sealed class LogLineTests
 
         Assert.Equal(
             "failed: password:\"(redacted)\"",
-            EtcdLog.LastErrors(["""{"level":"fatal","msg":"failed","error":"password:\"S3\""}"""], isRunning: false));
+            EtcdLog.LastErrors([LogLine.Parse("""{"level":"fatal","msg":"failed","error":"password:\"S3\""}""")], isRunning: false));
         Assert.Contains("http://(redacted)@a", KubeletJournal.Excerpt(Kubelet), StringComparison.Ordinal);
         Assert.Equal(["proxy http://(redacted)@a"], KubeletJournal.PodErrors([Kubelet]));
     }

@@ -97,6 +97,48 @@ public sealed class RealCauseTests
         Rescue(lab, EtcdStoppedByKubelet);
     }
 
+    // kubernetes/kubernetes#61815: the kubelet has deleted the images, and there is no registry.
+    [LabFact]
+    public void Kubectl_works_again_after_the_images_were_deleted_and_the_API_server_gets_time_to_recover()
+    {
+        const string Import = "/usr/lib/etcdha-lab/import-images";
+        using RealLab lab = Init();
+        _node.Root($"""
+            ctr -n k8s.io images rm $(sed -n 's/^ *image: //p' {MemberData.Manifest})
+            pkill -KILL -x 'etcd|kube-apiserver'
+            until grep -qs 'Error creating leases' /var/log/pods/*/kube-apiserver/*.log; do sleep 1; done
+            ctr -n k8s.io images rm $(sed -n 's/^ *image: //p' {ApiServer.Manifest})
+            systemctl restart kubelet
+            """, timeoutSec: 240);
+        AwaitKubeletLog("Error syncing pod.*ErrImagePull.*kube-apiserver");
+        KubernetesOperator rescuer = new(lab.Folder, _node);
+        using OperatorFolder folder = rescuer.Import();
+
+        RequireMissingImage("etcd");
+        _node.Root($"{Import}; until curl -fs 127.0.0.1:2381/health; do sleep 1; done", timeoutSec: 240);
+        EtcdFinding[] problems = RequireMissingImage("the API server");
+        Assert.DoesNotContain(problems, finding => finding.Evidence.Contains("leases", StringComparison.Ordinal));
+
+        // Otherwise, the API server may be ready before the status has finished.
+        _node.Root($"{Import} control-plane & until pkill -STOP -x kube-apiserver; do sleep 0.1; done; wait", timeoutSec: 240);
+        EtcdClusterStatus recovering = KubernetesOperator.ReadStatus(folder);
+        Assert.Contains("recovering", recovering.Findings.Single(f => f.Id == ApiServerNotReady).Evidence, StringComparison.Ordinal);
+        Assert.StartsWith("Wait", recovering.NextSteps[0].Description, StringComparison.Ordinal);
+
+        _node.Root("pkill -CONT -x kube-apiserver");
+        _node.Root("until kubectl --kubeconfig /etc/kubernetes/admin.conf get configmap kept; do sleep 2; done", timeoutSec: 240);
+        rescuer.Rescue();
+
+        EtcdFinding[] RequireMissingImage(string pod)
+        {
+            EtcdFinding[] found = [.. KubernetesOperator.ReadProblems(folder)];
+            Assert.Equal(ImageNotPulled, found[0].Id);
+            Assert.Matches($"an image for {pod}: .*, logged less than a minute ago", found[0].Evidence);
+            Assert.Contains("import the image", found[0].Actions[0].Description, StringComparison.Ordinal);
+            return found;
+        }
+    }
+
     [LabFact]
     public void Kubectl_works_again_after_each_fault_of_a_file()
     {

@@ -1,0 +1,150 @@
+using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Host.Logs;
+
+namespace EtcdHa.Core.Cluster.Checks;
+
+/// <summary>Runs the <see cref="PodChecks"/> for an API server that does not work. Its host need not have a member.</summary>
+/// <param name="host">The host's name in a sentence.</param>
+/// <param name="port">The API server's own port.</param>
+internal sealed class ApiServerSearch(HostSession session, string host, int port, TimeProvider clock)
+{
+    private static readonly StaticPodKind Pod = StaticPodKind.ApiServer;
+
+    // The start of a process is rounded up, and the time of the boot is rounded down.
+    private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(2);
+
+    /// <inheritdoc cref="PodChecks.NodeName"/>
+    public string? NodeName { get; init; }
+
+    public async Task<ApiServerPod> RunAsync(CancellationToken cancellationToken)
+    {
+        (PodChecks checks, PodSymptoms symptoms, HostAnswer answer) = await QueryAsync(cancellationToken);
+        var poll = new Poll(clock, PodChecks.KubeletStartTime, PodChecks.KubeletStartTime);
+        if (checks.HasKubeletJustFailed && await poll.NextAsync(cancellationToken))
+        {
+            (checks, symptoms, answer) = await QueryAsync(cancellationToken);
+        }
+
+        if (checks.ImageQuery is { } image)
+        {
+            checks.HasImage = await HasImageAsync(image, cancellationToken);
+        }
+
+        string[] kubelet = checks.IsKubeletRunning ? ["a stopped kubelet"] : [];
+        return new(FaultsOf(checks, symptoms), [.. checks.Passed, .. kubelet], symptoms.LastErrors)
+        {
+            Uptime = PodLog.Now(answer) - answer.Of(ProcessStart.OfApiServer),
+            LastRun = LastRunOf(answer),
+        };
+    }
+
+    private static PodFault[] FaultsOf(PodChecks checks, PodSymptoms symptoms)
+    {
+        // A load balancer may have the same port on another address.
+        bool lacksPort = symptoms.LastErrors.Contains("address already in use", StringComparison.Ordinal);
+        PodFault?[] ofHost = [checks.OfRuntime(), checks.OfDriver(isSuspect: true), checks.OfSwap(), lacksPort ? checks.OfPort() : null];
+        PodFault[] found = [.. ofHost.OfType<PodFault>().Where(fault => fault.StopsPod)];
+        if (found.Length > 0)
+        {
+            return found;
+        }
+
+        string manifest = symptoms.Manifest ?? "";
+        bool isValid = ApiServerManifest.Read(manifest) is not null || ManifestDifference.CommandOf(manifest) is not null;
+        PodFault? last = checks.OfKubelet() ?? checks.OfManifest(isValid) ?? checks.OfFlag() ?? checks.OfImage() ?? checks.OfMemory()
+            ?? checks.OfPod() ?? checks.OfSlowPull();
+        return last is null ? [] : [last];
+    }
+
+    // Only the newest container counts, because an earlier one has usually exited for lack of etcd.
+    private static PodSymptoms SymptomsOf(HostAnswer answer)
+    {
+        DateTimeOffset? started = answer.Of(ProcessStart.OfApiServer);
+        DateTimeOffset? since = started - Rounding ?? ExitedStarts(answer).Cast<DateTimeOffset?>().LastOrDefault();
+        string[] records = since is null ? [] : [.. EtcdLog.Since(PodLog.Records(Pod, answer), since.Value)];
+        LogLine[] log = PodLog.Parse(records, answer);
+        string manifest = answer.Of(ApiServerFacts.Query).Text;
+        return new(Pod, IsRunning: started is not null, manifest.Length > 0 ? manifest : null, log, PodSymptoms.KubeletLogOf(answer))
+        {
+            LastLine = records.LastOrDefault(),
+            RejectedFlag = EtcdLog.RejectedFlag(log),
+            OutOfMemory = PodSymptoms.OutOfMemoryOf(answer),
+        };
+    }
+
+    private static PodRun? LastRunOf(HostAnswer answer)
+    {
+        if (ExitedStarts(answer) is not [.., var start] || PodLog.Now(answer) is not { } now)
+        {
+            return null;
+        }
+
+        DateTimeOffset next = PodLog.Starts(answer).FirstOrDefault(other => other > start, DateTimeOffset.MaxValue);
+        string[] records = [.. EtcdLog.Since(PodLog.Records(Pod, answer), start).Where(record => ContainerLines.TimeOf(record) < next)];
+        LogLine[] log = PodLog.Parse(records, answer);
+        return new(now - start, log.LastOrDefault()?.Age ?? now - start, EtcdLog.LastErrors(log, isRunning: false));
+    }
+
+    /// <summary>Returns the starts of the containers that have run from the present manifest, and have exited.</summary>
+    private static DateTimeOffset[] ExitedStarts(HostAnswer answer)
+    {
+        DateTimeOffset from = PodSymptoms.ManifestTimeOf(answer) ?? DateTimeOffset.MinValue;
+        DateTimeOffset until = answer.Of(ProcessStart.OfApiServer) - Rounding ?? DateTimeOffset.MaxValue;
+        return [.. PodLog.Starts(answer).Where(start => start >= from && start < until)];
+    }
+
+    // A runtime that hangs must not cost the other results.
+    private async Task<bool?> HasImageAsync(HostQuery<string> image, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await session.QueryAsync(image, cancellationToken)).Length > 0;
+        }
+        catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<(PodChecks, PodSymptoms, HostAnswer)> QueryAsync(CancellationToken cancellationToken)
+    {
+        HostQuery[] queries =
+        [
+            ApiServerFacts.Query, RuntimeCheck.Facts, SwapCheck.Facts, new(PortCheck.Script(ProcessScan.KubernetesFolder, [port])),
+            new($"{PodSymptoms.KernelScript(Pod)}\n{PodSymptoms.KubeletScript(Pod)}".ReplaceLineEndings("\n")),
+            ProcessStart.OfApiServer, new(PodLog.Script(Pod)),
+        ];
+        HostAnswer answer = await session.QueryAsync(queries, cancellationToken, mayFail: true);
+        PodSymptoms symptoms = SymptomsOf(answer);
+        CheckResult[] results =
+        [
+            PortCheck.OfApiServer(port, answer), .. RuntimeCheck.Evaluate(answer, dedicated: null),
+            .. SwapCheck.Evaluate(answer, allowsSwap: false),
+        ];
+        PodChecks checks = new(host, symptoms, results, answer)
+        {
+            IsDown = symptoms is { IsRunning: false, Manifest: not null },
+            NodeName = NodeName,
+            Correction = Effect.StartsControlPlane,
+        };
+        return (checks, symptoms, answer);
+    }
+}
+
+/// <summary>The result of an <see cref="ApiServerSearch"/>.</summary>
+/// <param name="Faults">Those that keep the API server down.</param>
+/// <param name="LastErrors">From the newest container; empty if it has none.</param>
+internal sealed record ApiServerPod(IReadOnlyList<PodFault> Faults, IReadOnlyList<string> RuledOut, string LastErrors)
+{
+    public static ApiServerPod Unknown { get; } = new([], [], "");
+
+    /// <summary>Null if the API server is not running.</summary>
+    public TimeSpan? Uptime { get; init; }
+
+    /// <summary>The last container that has exited; null if none has in the last 10 minutes, or since the manifest was written.</summary>
+    public PodRun? LastRun { get; init; }
+}
+
+/// <summary>A container that has exited. Its times are the ages of its first line and its last line.</summary>
+internal sealed record PodRun(TimeSpan StartedAgo, TimeSpan EndedAgo, string LastErrors);
