@@ -27044,6 +27044,7 @@
       <maml:para>The cmdlet checks the control plane hosts that are listed in the topology. Copy-EtcdClientFiles adds hosts to that list.</maml:para>
       <maml:para>To get the kubeadm configuration, the cmdlet runs kubectl on one of these hosts and reads the kubeadm-config ConfigMap. To read the configuration from a file instead, use -KubeadmConfigPath.</maml:para>
       <maml:para>Use -KubeadmConfigPath before kubeadm init. The cmdlet then needs no API server. It also checks caFile, certFile and keyFile on each listed host, and returns rows with the Source ClientFile and the State Ok or Invalid. If the topology lists no control plane host, the cmdlet checks the client files in the staging folder instead, and resolves host names on the workstation.</maml:para>
+      <maml:para>An endpoint that leads from the control plane host to the running cluster, such as a load balancer, has the state Ok.</maml:para>
       <maml:para>To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</maml:para>
       <maml:para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the cmdlet returns one Boolean instead of both.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The result of checking an etcd endpoint in a control plane's configuration.</summary>
 public enum EtcdExternalState
 {
-    /// <summary>The endpoint is the client URL of a member, or the client file is valid.</summary>
+    /// <summary>The endpoint is the client URL of a member or a load balancer for the cluster, or the client file is valid.</summary>
     Ok,
 
     /// <summary>A member's client URL is missing from the endpoints.</summary>

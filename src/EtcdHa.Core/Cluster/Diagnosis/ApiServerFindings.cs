@@ -291,8 +291,8 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
     // The endpoints may be a proxy with its own certificates, and this cluster may hold only some resources, such as events.
     private Finding OfOtherEndpoints()
     {
-        bool isOther = Answers.Endpoints.Any(endpoint => endpoint.IsOfCluster == false)
-            || (facts.Kubernetes is { } use && !host.IsAmong(use.Leases));
+        bool hasNoLease = facts.Kubernetes is { } use && !host.IsAmong(use.Leases);
+        bool isOther = ApiServerEndpoint.UseOf(Answers.Endpoints, worksWithoutCluster: hasNoLease) == EtcdUse.OtherCluster;
         if (!isOther || server.Manifest?["etcd-servers-overrides"] is not null)
         {
             return new(CheckSkipped, NotChecked, host.Host, $"it was not verified that {Endpoints} leads to this cluster");

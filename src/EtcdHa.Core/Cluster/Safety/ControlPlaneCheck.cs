@@ -156,7 +156,7 @@ internal sealed record ApiServerEndpoint(string Url, EtcdMember? Member)
         return worksWithoutCluster || endpoints.Any(endpoint => endpoint.IsOfCluster == false) ? EtcdUse.OtherCluster : EtcdUse.Unknown;
     }
 
-    /// <summary>Returns the URLs that should replace some endpoints. A load balancer is always kept, and needs no member beside it.</summary>
+    /// <summary>Returns the URLs that should replace some endpoints. A load balancer is kept, and needs no member beside it.</summary>
     public static IReadOnlyList<string> DesiredUrls(IReadOnlyList<ApiServerEndpoint> endpoints, EtcdTopology topology)
     {
         string[] balancers = [.. endpoints.Where(endpoint => endpoint.IsLoadBalancer).Select(endpoint => endpoint.Url)];

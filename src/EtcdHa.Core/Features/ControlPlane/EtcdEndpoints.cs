@@ -64,6 +64,36 @@ internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, E
         return endpoints.All(endpoint => endpoint.IsLoadBalancer) ? [.. urls.Select(MemberUrl.Parse).OfType<MemberUrl>()] : [];
     }
 
+    /// <summary>Lets load balancers pass a comparison with the members. Beside only load balancers, no member is missing.</summary>
+    public async Task<List<EtcdExternalEndpoint>> AcceptLoadBalancersAsync(
+        EtcdTopology topology, IReadOnlyList<EtcdExternalEndpoint> rows, CancellationToken cancellationToken)
+    {
+        IEnumerable<string> others = rows.Where(row => row.State is EtcdExternalState.NotMember or EtcdExternalState.WrongPort)
+            .Select(row => row.Endpoint).Distinct();
+        HashSet<string> balancers =
+            [.. (await IdentifyAsync(topology, others, cancellationToken)).Where(one => one.IsLoadBalancer).Select(one => one.Url)];
+        List<EtcdExternalEndpoint> result = [];
+        foreach (EtcdExternalEndpoint row in rows)
+        {
+            if (balancers.Contains(row.Endpoint))
+            {
+                result.Add(row with { State = EtcdExternalState.Ok, EndpointMember = null, Reason = null });
+            }
+            else if (row.State != EtcdExternalState.Missing || !HasOnlyBalancers(row.Source))
+            {
+                result.Add(row);
+            }
+        }
+
+        return result;
+
+        bool HasOnlyBalancers(EtcdExternalSource source)
+        {
+            string[] urls = [.. rows.Where(row => row.Source == source && row.State != EtcdExternalState.Missing).Select(r => r.Endpoint)];
+            return urls.Length > 0 && balancers.IsSupersetOf(urls);
+        }
+    }
+
     /// <summary>Finds the endpoints that are the client URLs of members. Connects to none.</summary>
     public async Task<ApiServerEndpoint[]> ResolveAsync(
         EtcdTopology topology, IEnumerable<string> endpoints, CancellationToken cancellationToken)

@@ -1,7 +1,5 @@
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
-using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 

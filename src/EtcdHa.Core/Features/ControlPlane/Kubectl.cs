@@ -25,7 +25,7 @@ internal sealed partial class Kubectl(HostSession session, ApiServerManifest? ma
 
     private string[] Server => ShellSteps.KubectlServer(manifest is null ? null : ApiServerHost.UrlOf(manifest));
 
-    /// <summary>Returns the shell words that start kubectl. It is ended after twice the timeout, because it repeats some requests.</summary>
+    /// <summary>Returns the shell words that start kubectl. It gets twice the timeout, because it repeats some requests.</summary>
     public static string Command(TimeSpan? requestTimeout = null)
     {
         int seconds = (int)Math.Ceiling((requestTimeout ?? RequestTimeout).TotalSeconds);

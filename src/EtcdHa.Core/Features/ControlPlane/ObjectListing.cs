@@ -1,7 +1,5 @@
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Snapshots;
-using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Transport.Shell;

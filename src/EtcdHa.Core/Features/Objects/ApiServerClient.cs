@@ -1,10 +1,8 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
-using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Objects;
 

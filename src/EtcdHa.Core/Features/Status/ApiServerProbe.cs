@@ -2,12 +2,10 @@ using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
-using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Jump;
 
 namespace EtcdHa.Core.Features.Status;

@@ -1,4 +1,3 @@
-using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
@@ -8,7 +7,6 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
-using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Status;
 

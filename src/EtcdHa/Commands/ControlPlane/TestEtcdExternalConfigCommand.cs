@@ -5,7 +5,6 @@ using EtcdHa.Core.Documents.Kubeadm;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Staging;
-using EtcdHa.Core.Transport.Ssh.Target;
 using EtcdHa.Errors;
 using EtcdHa.Paths;
 
@@ -24,6 +23,7 @@ namespace EtcdHa.Commands;
 /// <para>Use -KubeadmConfigPath before kubeadm init. The cmdlet then needs no API server. It also checks caFile, certFile and keyFile on
 /// each listed host, and returns rows with the Source ClientFile and the State Ok or Invalid. If the topology lists no control plane host,
 /// the cmdlet checks the client files in the staging folder instead, and resolves host names on the workstation.</para>
+/// <para>An endpoint that leads from the control plane host to the running cluster, such as a load balancer, has the state Ok.</para>
 /// <para>To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</para>
 /// <para>Each result has the property Passed. Failed checks also cause one non-terminating error, after the results. With -Quiet, the
 /// cmdlet returns one Boolean instead of both.</para>
@@ -102,6 +102,7 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
         EtcdTopology topology = cluster.Topology;
         KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyFiles.LoadKubeadmConfig(_kubeadmConfig);
         KubeadmFileCheck? check = file is null ? null : new(topology, new(cluster.StagingPath), file, DateTimeOffset.UtcNow);
+        await using ControlPlaneHosts controlPlane = new(cluster.Context) { IsReadOnly = true };
         int inspectedHosts = 0;
         int kubeadmInspected = 0;
         await HostFanOut.RunAsync(
@@ -112,8 +113,8 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
             ThrottleLimit,
             async (host, output, token) =>
             {
-                ResolvedSshTarget target = Targets.Resolve(host, topology);
-                await using HostSession session = await HostSession.OpenAsync(cluster.Connector, target, null, token, output.Log);
+                ControlPlaneHost opened = await controlPlane.OpenAsync(host, token);
+                HostSession session = opened.Session;
                 List<EtcdExternalEndpoint> rows = [];
                 if (file is null || (await session.QueryAsync(ApiServerFacts.Query, token)).Exists)
                 {
@@ -134,6 +135,7 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
                     rows.AddRange(await ControlPlaneInspector.InspectKubeadmConfigAsync(session, topology, kubeadm, source, token));
                 }
 
+                rows = await opened.Endpoints.AcceptLoadBalancersAsync(topology, rows, token);
                 Interlocked.Increment(ref inspectedHosts);
                 output.WriteAll(rows.Where(IsSelected));
             },

@@ -24,6 +24,7 @@ public sealed class LoadBalancerTests
         using var folder = OperatorFolder.Import(lab.Folder + "/colleague");
         folder.Succeed($"T | Import-EtcdCluster -AddControlPlane ubuntu@{_controlPlane.Address}");
         KubernetesOperator.RequireOk(folder);
+        Assert.Equal([true], folder.Succeed("T | Test-EtcdExternalConfig -Quiet").As<bool>());
         _controlPlane.Kubectl("create configmap kept");
         Run("T | Update-EtcdExternalConfig");
 
