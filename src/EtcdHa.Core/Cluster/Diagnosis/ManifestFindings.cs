@@ -97,7 +97,8 @@ internal static class ManifestFindings
     // A running kubelet would have stopped this etcd.
     private static Finding? OfMissing(ClusterFacts facts, HostFacts host)
     {
-        bool isOrphan = host is { Etcd: { Manifest: null, IsKubeletRunning: false }, OtherEtcdManifests: [], Restore: null };
+        bool isOrphan = host.Etcd is { IsRunning: true, Manifest: null, IsKubeletRunning: false }
+            && host is { OtherEtcdManifests: [], Restore: null };
         if (!isOrphan || !facts.IsHealthy(host.Member) || !HostKind.Of(facts.Topology).HasStaticPod)
         {
             return null;

@@ -82,7 +82,8 @@ public sealed class SurvivorTests(OwnClusters clusters)
         folder.Succeed($"T | Import-EtcdCluster -Refresh; T | Backup-EtcdCluster -Path '{cluster.Root}'");
 
         EtcdClusterStatus status = folder.Succeed($"T | Get-EtcdCluster -BackupPath '{cluster.Root}'").As<EtcdClusterStatus>().Single();
-        EtcdAction restore = status.NextSteps.First(step => step.Condition.HasFlag(EtcdActionCondition.EarlierDataIsWanted));
+        EtcdAction restore = status.NextSteps.First(
+            step => step.Kind == EtcdActionKind.Restore && step.Condition.HasFlag(EtcdActionCondition.EarlierDataIsWanted));
         Assert.Contains($"{cluster.Root}/snapshot.db", restore.Command, StringComparison.Ordinal);
         folder.Succeed(restore.Command);
 
@@ -110,8 +111,7 @@ public sealed class SurvivorTests(OwnClusters clusters)
             File.WriteAllText(folder.TopologyFile, current.Replace(hosts[2].Address, hosts[3].Address, StringComparison.Ordinal));
 
             Assert.Equal("LocalStateStale", folder.ErrorOf("T | Install-EtcdKubeletService -Member infra2"));
-            EtcdClusterStatus status = folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single();
-            folder.Succeed(status.NextSteps[0].Command);
+            folder.Succeed(Outages.KubernetesOperator.ReadStatus(folder).NextSteps[0].Command);
             Assert.Equal(hosts[2].Address, folder.Succeed("(T).Members[2].Address").As<string>().Single());
             Assert.Equal(EtcdClusterState.Ok, folder.Succeed("T | Get-EtcdCluster").As<EtcdClusterStatus>().Single().State);
         }
