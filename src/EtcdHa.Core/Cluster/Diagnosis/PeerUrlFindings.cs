@@ -57,9 +57,11 @@ internal static class PeerUrlFindings
 
         if (entry.HasRoutableUrl && check?.ListedLeads is null)
         {
+            // An address that drops packets looks like a slow member.
             return new(
                 PeerUrlDiffers, Warning, member.Name, $"{evidence}. It is unknown whether the listed URL leads to the member",
-                Proposals.Manual(Effect.Reads, $"Check whether the other hosts reach {member} at {Listed(entry)}.", member));
+                Proposals.Manual(Effect.Reads, $"Check whether the other hosts reach {member} at {Listed(entry)}.", member),
+                Update(facts, member, entry).If(Questions.OldAddressIsGone).When(check?.OwnLeads == true));
         }
 
         return new(

@@ -9,6 +9,9 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
     // kubeadm 1.35 added httpEndpoints, which defaults to the values of endpoints.
     private static readonly string[] Lists = ["endpoints", "httpEndpoints"];
 
+    /// <summary>What kubeadm would reject in the structure of the <c>etcd</c> section; null if nothing.</summary>
+    public string? Mistake { get; init; }
+
     public string? CaFile { get; init; }
 
     public string? CertFile { get; init; }
@@ -20,9 +23,11 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
     /// configuration.</exception>
     public static ObservedExternalEtcd Read(string text, string source)
     {
-        YamlTree? external = ExternalOf(text, source);
+        YamlTree? etcd = EtcdOf(text, source);
+        YamlTree? external = Field(etcd, "external");
         return new([.. ListsOf(external).Take(1).SelectMany(Values)])
         {
+            Mistake = FindMistake(etcd),
             CaFile = (Field(external, "caFile") as YamlScalar)?.Value,
             CertFile = (Field(external, "certFile") as YamlScalar)?.Value,
             KeyFile = (Field(external, "keyFile") as YamlScalar)?.Value,
@@ -34,7 +39,7 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
     public static string? With(string text, string source, IReadOnlyList<string> endpoints)
     {
         List<string> lines = [.. text.Split('\n')];
-        YamlList[] lists = [.. ListsOf(ExternalOf(text, source))];
+        YamlList[] lists = [.. ListsOf(Field(EtcdOf(text, source), "external"))];
         foreach (YamlList list in lists.Where(l => Values(l).SequenceEqual(Values(lists[0]))).OrderByDescending(l => l.Line))
         {
             YamlTree first = list.Items[0];
@@ -51,8 +56,22 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
         return lists.Length == 0 ? null : string.Join('\n', lines);
     }
 
-    private static YamlTree? ExternalOf(string text, string source)
-        => Field(Field(KubeadmDocuments.Read(text, source).ClusterConfiguration, "etcd"), "external");
+    private static YamlTree? EtcdOf(string text, string source) => Field(KubeadmDocuments.Read(text, source).ClusterConfiguration, "etcd");
+
+    private static string? FindMistake(YamlTree? etcd)
+    {
+        if (Field(etcd, "external") is not YamlMap external)
+        {
+            return null;
+        }
+
+        if (Field(etcd, "local") is YamlMap)
+        {
+            return "remove etcd.local, because kubeadm accepts only one of etcd.local and etcd.external";
+        }
+
+        return Field(external, "endpoints") is YamlList { Items.Count: > 0 } ? null : "set etcd.external.endpoints";
+    }
 
     private static IEnumerable<YamlList> ListsOf(YamlTree? external)
         => Lists.Select(name => Field(external, name)).OfType<YamlList>().Where(list => list.Items.Count > 0);

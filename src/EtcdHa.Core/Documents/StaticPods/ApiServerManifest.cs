@@ -26,6 +26,10 @@ internal sealed class ApiServerManifest
     /// <summary>The etcd endpoints from all occurrences of <c>--etcd-servers</c>.</summary>
     public IReadOnlyList<string> Servers => ServersOf(_flags.Select(f => (f.Name, f.Value)));
 
+    /// <summary>The etcd endpoints in <c>--etcd-servers-overrides</c>. An override has the form group/resource#url;url.</summary>
+    public IReadOnlyList<string> OverrideServers
+        => [.. (this["etcd-servers-overrides"] ?? "").Split(',').SelectMany(entry => entry.Split('#', ';').Skip(1))];
+
     /// <summary>The value of a flag (named without leading dashes), or null if it is not set. The last occurrence wins.</summary>
     public string? this[string name] => _flags.LastOrDefault(f => f.Name == name)?.Value;
 

@@ -23,8 +23,11 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
 
     public HostSession Session => session;
 
-    /// <summary>Finds the API server's endpoints if all are load balancers. The host may then be unable to reach a member.</summary>
-    public Func<CancellationToken, Task<IReadOnlyList<MemberUrl>>>? FindLoadBalancersAsync { get; init; }
+    /// <summary>
+    /// Finds the API server's endpoints if all are load balancers, and waits for them up to a time. The host may be unable to reach a
+    /// member.
+    /// </summary>
+    public required Func<TimeSpan, CancellationToken, Task<IReadOnlyList<MemberUrl>>> FindLoadBalancersAsync { get; init; }
 
     private EtcdTopology Topology => context.Topology;
 
@@ -108,16 +111,25 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
     /// <summary>Checks each member or load balancer from the control plane host. The certificate need not be installed there.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        EtcdTopology endpoints = Topology;
-        if (FindLoadBalancersAsync is not null && await FindLoadBalancersAsync(cancellationToken) is [_, ..] balancers)
+        var access = new EtcdAccess(EtcdClientCredentials.Of(client.CaPem, client.Pem, client.Files[2].Content.Span), AnswerTimeout);
+        IReadOnlyList<EtcdEndpointHealth> answers = [];
+        IReadOnlyList<MemberUrl> balancers = await FindLoadBalancersAsync(TimeSpan.Zero, cancellationToken);
+        if (balancers.Count == 0)
         {
-            EtcdMember[] standIns = [.. balancers.Select(url => new EtcdMember(url.Host, url.Host) { ClientPort = url.Port })];
-            endpoints = Topology with { ExtraArgs = [], Members = standIns };
+            answers = await fromThere.CheckAllAsync(Topology, access, cancellationToken);
         }
 
-        var credentials = EtcdClientCredentials.Of(client.CaPem, client.Pem, client.Files[2].Content.Span);
-        IReadOnlyList<EtcdEndpointHealth> answers =
-            await fromThere.CheckAllAsync(endpoints, new EtcdAccess(credentials, AnswerTimeout), cancellationToken);
+        if (balancers.Count == 0 && !answers.Any(row => row.Healthy))
+        {
+            balancers = await FindLoadBalancersAsync(EtcdEndpoints.LoadBalancerDelay, cancellationToken);
+        }
+
+        if (balancers.Count > 0)
+        {
+            EtcdMember[] standIns = [.. balancers.Select(url => new EtcdMember(url.Host, url.Host) { ClientPort = url.Port })];
+            answers = await fromThere.CheckAllAsync(Topology with { ExtraArgs = [], Members = standIns }, access, cancellationToken);
+        }
+
         return [.. answers.Select(row => row with { Topology = Topology, StagingPath = context.StagingPath })];
     }
 

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Safety;
+using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.ControlPlane;
@@ -62,6 +63,25 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
     /// <inheritdoc cref="EtcdEndpoints.FindUseAsync"/>
     public Task<(EtcdUse Use, ApiServerEndpoint[] Endpoints)> FindUseAsync(EtcdTopology topology, CancellationToken cancellationToken)
         => Endpoints.FindUseAsync(topology, this, cancellationToken);
+
+    /// <summary>
+    /// Throws if another cluster answers at the API server's endpoints, as when a copy of a cluster still lists the original's control
+    /// plane. An endpoint that does not answer is accepted, because the certificates that are about to be replaced may be the cause.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>ControlPlaneOfOtherCluster</c>.</exception>
+    public async Task RefuseOtherClusterAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        string[] urls = [.. ApiServer.Found.Servers, .. ApiServer.Found.Manifest?.OverrideServers ?? []];
+        if (urls.Intersect(topology.ClientUrls()).Any())
+        {
+            return;
+        }
+
+        if (ApiServerEndpoint.UseOf(await Endpoints.IdentifyAsync(topology, urls, cancellationToken)) == EtcdUse.OtherCluster)
+        {
+            throw new EtcdHostException(EtcdError.ControlPlaneOfOtherCluster, Name, string.Join(", ", urls), topology) { Subject = Name };
+        }
+    }
 
     /// <summary>Returns the inspected host, given the answer to <see cref="Queries"/>.</summary>
     public ControlPlaneHost With(HostAnswer answer)

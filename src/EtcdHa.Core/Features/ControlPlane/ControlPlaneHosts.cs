@@ -132,7 +132,7 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
         return new(
             new(context, session, probe)
             {
-                FindLoadBalancersAsync = token => endpoints.FindLoadBalancersAsync(topology, token),
+                FindLoadBalancersAsync = (wait, token) => endpoints.FindLoadBalancersAsync(topology, context.StartPoll(wait), token),
             },
             new(session, token => ssh.Connector.ConnectAsync(resolved, token), context.Settings.HealthTimeout, context.Log, context.Clock),
             own ?? clientMember ?? topology.Members[0])

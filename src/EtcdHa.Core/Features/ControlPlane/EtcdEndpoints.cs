@@ -9,12 +9,21 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <param name="ownMember">The member on this host; null if it has none.</param>
 internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, EtcdMember? ownMember, IEtcdClusterClient etcd)
 {
+    /// <summary>A load balancer needs a few health checks to notice that its servers are back.</summary>
+    public static readonly TimeSpan LoadBalancerDelay = TimeSpan.FromSeconds(30);
+
     /// <summary>
     /// Finds the endpoints that lead to the cluster. A load balancer can be identified only while the cluster has a quorum.
     /// </summary>
     public async Task<ApiServerEndpoint[]> IdentifyAsync(
         EtcdTopology topology, IEnumerable<string> urls, CancellationToken cancellationToken)
         => (await SearchAsync(topology, urls, cancellationToken)).Endpoints;
+
+    /// <summary>Repeats the identification while no endpoint answers.</summary>
+    public Task<ApiServerEndpoint[]> IdentifyAsync(
+        EtcdTopology topology, IEnumerable<string> urls, Poll poll, CancellationToken cancellationToken) => poll.UntilAsync(
+            () => IdentifyAsync(topology, urls, cancellationToken),
+            found => ApiServerEndpoint.UseOf(found) != EtcdUse.Unknown || found.All(endpoint => endpoint.Error is null), cancellationToken);
 
     /// <summary>Decides which etcd the API server of this host uses at its next start.</summary>
     public async Task<(EtcdUse Use, ApiServerEndpoint[] Endpoints)> FindUseAsync(
@@ -52,7 +61,8 @@ internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, E
     }
 
     /// <summary>Returns the endpoints of the host's API server if all of them are load balancers for the cluster; otherwise none.</summary>
-    public async Task<IReadOnlyList<MemberUrl>> FindLoadBalancersAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<MemberUrl>> FindLoadBalancersAsync(
+        EtcdTopology topology, Poll poll, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> urls = (await session.QueryAsync(ApiServerFacts.Query, cancellationToken)).Manifest?.Servers ?? [];
         if (urls.Intersect(topology.ClientUrls()).Any())
@@ -60,7 +70,7 @@ internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, E
             return [];
         }
 
-        ApiServerEndpoint[] endpoints = await IdentifyAsync(topology, urls, cancellationToken);
+        ApiServerEndpoint[] endpoints = await IdentifyAsync(topology, urls, poll, cancellationToken);
         return endpoints.All(endpoint => endpoint.IsLoadBalancer) ? [.. urls.Select(MemberUrl.Parse).OfType<MemberUrl>()] : [];
     }
 

@@ -18,6 +18,10 @@ internal sealed class KubeadmFileCheck(EtcdTopology topology, StagingFolder fold
 
     private readonly ObservedExternalEtcd _external = ObservedExternalEtcd.Read(file.Text, file.Source);
 
+    /// <summary>Returns a row if kubeadm would reject the structure of the file's etcd section.</summary>
+    public EtcdExternalEndpoint[] CheckStructure()
+        => _external.Mistake is { } mistake ? [Row(host: null, "etcd", mistake) with { Source = EtcdExternalSource.KubeadmConfig }] : [];
+
     /// <summary>Checks the client files that the configuration names on a control plane host.</summary>
     public async Task<IReadOnlyList<EtcdExternalEndpoint>> CheckClientFilesAsync(HostSession session, CancellationToken cancellationToken)
     {

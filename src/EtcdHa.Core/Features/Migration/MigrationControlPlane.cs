@@ -138,10 +138,8 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
                     + "the command reports it as a client.");
         }
 
-        // An override has the form group/resource#url;url.
-        string[] overrides = [.. (manifest["etcd-servers-overrides"] ?? "").Split(',').SelectMany(o => o.Split('#', ';').Skip(1))];
         EtcdTopology old = _topologies.With(_topologies.Old);
-        if (!_isUndo && await ControlPlaneInspector.UsesAnyAsync(host.Session, old, overrides, cancellationToken))
+        if (!_isUndo && await ControlPlaneInspector.UsesAnyAsync(host.Session, old, manifest.OverrideServers, cancellationToken))
         {
             throw MigrationErrors.Refused(
                 Combined, $"the API server on {host.Name} has an old member in --etcd-servers-overrides",

@@ -22,9 +22,6 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="context">The restored cluster.</param>
 internal sealed class RestoreApiServers(ClusterContext context)
 {
-    // A load balancer needs a few health checks to notice that its servers are back.
-    private static readonly TimeSpan LoadBalancerTimeout = TimeSpan.FromSeconds(30);
-
     private readonly List<Server> _servers = [];
     private readonly List<string> _restarted = [];
     private readonly List<(string Host, EtcdHaException Error)> _failures = [];
@@ -310,7 +307,7 @@ internal sealed class RestoreApiServers(ClusterContext context)
             IsIdentified = isIdentified,
             HasOnlyOldEndpoints = isIdentified && use != EtcdUse.ThisCluster,
         });
-        if (isIdentified || !MayBeDrill)
+        if (!MayBeDrill || (isIdentified && endpoints.Length > 0))
         {
             Controllers.Add(host);
         }
@@ -327,10 +324,8 @@ internal sealed class RestoreApiServers(ClusterContext context)
         string why;
         try
         {
-            ApiServerEndpoint[] endpoints = await context.StartPoll(LoadBalancerTimeout).UntilAsync(
-                () => server.Host.Endpoints.IdentifyAsync(Present, server.Host.ApiServer.Found.Servers, cancellationToken),
-                found => ApiServerEndpoint.UseOf(found) != EtcdUse.Unknown || found.All(endpoint => endpoint.Error is null),
-                cancellationToken);
+            ApiServerEndpoint[] endpoints = await server.Host.Endpoints.IdentifyAsync(
+                Present, server.Host.ApiServer.Found.Servers, context.StartPoll(EtcdEndpoints.LoadBalancerDelay), cancellationToken);
             EtcdUse use = ApiServerEndpoint.UseOf(endpoints);
             server.IsIdentified = use == EtcdUse.ThisCluster;
             string? error = endpoints.Select(endpoint => endpoint.Error).FirstOrDefault(text => text is not null);
@@ -370,7 +365,8 @@ internal sealed class RestoreApiServers(ClusterContext context)
         try
         {
             // kubectl connects through the load balancer, which may still send requests to an API server that has just restarted.
-            KubeadmConfigMap? found = await context.StartPoll(server.HasAdminConfig ? LoadBalancerTimeout : TimeSpan.Zero).UntilAsync(
+            KubeadmConfigMap? found =
+                await context.StartPoll(server.HasAdminConfig ? EtcdEndpoints.LoadBalancerDelay : TimeSpan.Zero).UntilAsync(
                 () => session.QueryAsync(KubeadmConfigMap.Query, cancellationToken), config => config is not null, cancellationToken);
             if (found is not null)
             {

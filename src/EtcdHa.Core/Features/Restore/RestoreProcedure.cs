@@ -208,8 +208,12 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         _controlPlane ??= new(Context.With(state.Desired with { Members = state.Members }));
         IReadOnlyList<EtcdSnapshotMember> saved = state.Source.Content?.Members ?? [];
         bool followsAddresses = request is { Original: not null, IsCopy: false };
-        bool isFromOtherHosts = saved.Count > 0 && !saved.SelectMany(member => member.PeerUrls)
-            .Intersect(state.Desired.Members.Select(member => member.PeerUrl(state.Desired))).Any();
+        MemberUrl[] savedHosts =
+        [
+            .. saved.SelectMany(member => member.PeerUrls.Concat(member.ClientUrls)).Select(MemberUrl.Parse).OfType<MemberUrl>()
+                .Where(url => url.IsRoutable),
+        ];
+        bool isFromOtherHosts = savedHosts.Length > 0 && !savedHosts.Any(url => state.Desired.Members.Any(member => member.IsAt(url.Host)));
 
         // A client URL that several members advertise is that of a load balancer.
         IEnumerable<string> savedUrls = saved.SelectMany(member => member.ClientUrls).GroupBy(url => url)

@@ -102,6 +102,7 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
         EtcdTopology topology = cluster.Topology;
         KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyFiles.LoadKubeadmConfig(_kubeadmConfig);
         KubeadmFileCheck? check = file is null ? null : new(topology, new(cluster.StagingPath), file, DateTimeOffset.UtcNow);
+        cluster.Pipeline.WriteObjects([.. check?.CheckStructure() ?? []]);
         await using ControlPlaneHosts controlPlane = new(cluster.Context) { IsReadOnly = true };
         int inspectedHosts = 0;
         int kubeadmInspected = 0;
@@ -148,7 +149,8 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
         else if (check is not null && kubeadmInspected == 0)
         {
             cluster.Pipeline.WriteWarning(
-                "The client files were not checked on a control plane host. Copy-EtcdClientFiles copies them, and lists the host.");
+                "The client files and any load balancer were not checked on a control plane host. Copy-EtcdClientFiles copies the files, "
+                    + "and lists the host.");
             cluster.Pipeline.WriteObjects([.. (await check.CheckOnWorkstationAsync(cancellationToken)).Where(IsSelected)]);
         }
 

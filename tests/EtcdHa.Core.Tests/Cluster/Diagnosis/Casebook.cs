@@ -62,6 +62,7 @@ internal static class Casebook
             Stacked(Up, Wiped with { Role = Role.Learner }), "http://localhost:2380", false, true),
         ["peer URL: a loopback URL of a dead host"] = () => WithPeerUrl(Stacked(Dead, Up, Up), "http://localhost:2380", null, null),
         ["peer URL: an old address of a service"] = () => Service(WithPeerUrl(Healthy, "https://10.0.0.99:2380", false, true)),
+        ["peer URL: an old address that drops packets"] = () => WithPeerUrl(Healthy, "https://10.0.0.99:2380", null, true),
         ["peer URL: neither URL answers"] = () => WithPeerUrl(Healthy, "https://10.0.0.99:2380", null, false),
         ["healthy: the member list has another name of the host"] = () => WithPeerUrl(Healthy, "https://infra0.example:2380", true, true),
         ["healthy: the member list has a second peer URL"]

@@ -1,4 +1,5 @@
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Features.Restore;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Documents.Pki;
@@ -9,7 +10,7 @@ using EtcdHa.Core.Tests.Host;
 
 namespace EtcdHa.Core.Tests.Features.Restore;
 
-/// <summary>What a restore may do to a listed host whose API server names no member.</summary>
+/// <summary>What a command may do to a listed host whose API server names no member.</summary>
 [Integration]
 public sealed class RestoreBehindLoadBalancerTests
 {
@@ -79,6 +80,21 @@ public sealed class RestoreBehindLoadBalancerTests
         Assert.Equal(manifest, await File.ReadAllTextAsync(host[ApiServerFacts.Path], Token));
         Assert.False(servers.HasFailed);
         Assert.Contains("Another etcd answers", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("b2", "ControlPlaneOfOtherCluster")]
+    [InlineData("a1", null)]
+    [InlineData(null, null)]
+    public async Task Certificates_are_refused_only_for_a_host_where_another_cluster_answers(string? behindBalancer, string? expected)
+    {
+        await using TestHost host = await CreateAsync(isApiServerReady: true);
+        FakeHealth etcd = new() { EditRow = row => row with { ClusterId = "a1", HasQuorum = true }, ClusterAt = _ => behindBalancer };
+        ControlPlaneHost inspected = await TestControlPlane.InspectAsync(host, etcd);
+
+        Exception? error = await Record.ExceptionAsync(() => inspected.RefuseOtherClusterAsync(Make.Topology(), Token));
+
+        Assert.Equal(expected, ((EtcdHaException?)error)?.ErrorId);
     }
 
     private static async Task<TestHost> CreateAsync(bool isApiServerReady)
