@@ -97,9 +97,18 @@ internal static class PeerUrlFindings
             return [Proposals.Inspect($"Inspect the host of {member}, to check its peer URL.", "Get-EtcdCluster")];
         }
 
+        string url = member.PeerUrl(facts.Topology);
+        MemberUrl listener = new("https", member.Address, member.EffectivePeerPort(facts.Topology));
+        if (facts.HostOf(member)?.Etcd.Settings is { } settings && !new PeerSettings(settings).ListensAt(listener, member.Address))
+        {
+            string edit = $"In etcd's manifest or settings on {member}, set --listen-peer-urls to {listener}, and "
+                + $"--initial-advertise-peer-urls to {url}. The peer certificate needs that address as a SAN.";
+            return [Proposals.Manual(Effect.CorrectsSettings, edit, member) with { Sequel = "Then run Get-EtcdCluster again." }];
+        }
+
         if (facts.HostOf(member) is not null || facts.IsHealthy(member) || facts.View.Endpoint is not { } healthy)
         {
-            string task = $"Make sure that etcd on {member} accepts peers at {member.PeerUrl(facts.Topology)}, and that SSH tunnels are "
+            string task = $"Make sure that etcd on {member} accepts peers at {url}, and that SSH tunnels are "
                 + "allowed. Then run Get-EtcdCluster again.";
             return [Proposals.Manual(Effect.Reads, task, member)];
         }

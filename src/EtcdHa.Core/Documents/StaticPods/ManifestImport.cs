@@ -325,6 +325,13 @@ internal static class ManifestImport
             foreach (EtcdNameValue flag in defaults.Where(flag => ArgumentRules.IsLocation(flag.Name)))
             {
                 string? value = Expanded(flag.Name) ?? (flag.Name == EtcdUrls.AdvertiseClientFlag ? advertised : null);
+
+                // No peer can reach such a listener. It is a difference from the topology, and must not cost the other settings.
+                if (flag.Name == EtcdUrls.ListenPeerFlag && EtcdUrls.Parse(value).ToArray() is [{ IsRoutable: false, IsWildcard: false }])
+                {
+                    continue;
+                }
+
                 if (value is not null && (value != flag.Value || EtcdUrls.Flags.Contains(flag.Name)))
                 {
                     yield return new(flag.Name, value);

@@ -13,8 +13,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// The API server is not restarted, because it rereads the certificate for each connection.
 /// </summary>
 /// <param name="session">A session to the control plane host that allows changes.</param>
-/// <param name="fromThere">Checks the members' health over connections that start on the control plane host.</param>
-internal sealed class ClientRenewal(ClusterContext context, HostSession session, HealthProbe fromThere)
+internal sealed class ClientRenewal(ClusterContext context, HostSession session, EtcdSshTarget target)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
@@ -111,6 +110,7 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
     /// <summary>Checks each member or load balancer from the control plane host. The certificate need not be installed there.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
+        var fromThere = new HealthProbe(new EtcdHealthClient(), context.Ssh.Route with { From = target });
         var access = new EtcdAccess(EtcdClientCredentials.Of(client.CaPem, client.Pem, client.Files[2].Content.Span), AnswerTimeout);
         IReadOnlyList<EtcdEndpointHealth> answers = [];
         IReadOnlyList<MemberUrl> balancers = await FindLoadBalancersAsync(TimeSpan.Zero, cancellationToken);

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Locks;
+using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.ControlPlane;
@@ -125,20 +125,20 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
     private ControlPlaneHost Create(EtcdSshTarget target, ResolvedSshTarget resolved, HostSession session)
     {
         EtcdTopology topology = context.Topology;
-        SshAccess ssh = context.Ssh;
         EtcdMember? own = topology.Members.FirstOrDefault(member => context.Hosts.NameOf(member) == session.HostName);
-        var probe = new HealthProbe(new EtcdHealthClient(), ssh.Route with { From = target });
         var endpoints = new EtcdEndpoints(session, target, own, context.Etcd);
         return new(
-            new(context, session, probe)
+            new(context, session, target)
             {
                 FindLoadBalancersAsync = (wait, token) => endpoints.FindLoadBalancersAsync(topology, context.StartPoll(wait), token),
             },
-            new(session, token => ssh.Connector.ConnectAsync(resolved, token), context.Settings.HealthTimeout, context.Log, context.Clock),
+            new(session, ConnectAsync, context.Settings.HealthTimeout, context.Log, context.Clock),
             own ?? clientMember ?? topology.Members[0])
         {
             Target = target,
             Endpoints = endpoints,
         };
+
+        Task<ISshTransport> ConnectAsync(CancellationToken token) => context.Ssh.Connector.ConnectAsync(resolved, token);
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using EtcdHa.Core.Cluster.Diagnosis;
+using EtcdHa.Core.Configuration.Releases;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Documents.Steps;
@@ -44,7 +45,7 @@ internal static class KeptManifests
 
     /// <summary>
     /// Returns the manifest that a repair, a restore, a rename or a move edits. Returns null if the host has no such manifest, or if the
-    /// manifest would not work. The member then gets the topology's manifest.
+    /// manifest would not work. The member then gets the topology's manifest. A stacked node gets it with its own image.
     /// </summary>
     /// <param name="context">The cluster, with the topology after the change.</param>
     /// <param name="before">The member before the change.</param>
@@ -78,7 +79,14 @@ internal static class KeptManifests
             Warn(context, after, isKept: edited is not null, edited ?? text!);
         }
 
-        return edited is null ? null : manifest;
+        if (edited is not null)
+        {
+            return manifest;
+        }
+
+        // The topology's image may be from before kubeadm upgrade.
+        bool keepsImage = isStacked && EtcdImage.Parse(pod.Image) is { Tag: not null };
+        return keepsImage ? new(EtcdManifest.Write(EtcdImage.With(context.Topology, pod.Image), after), ManifestChange.Identity) : null;
     }
 
     private static void Warn(ClusterContext context, EtcdMember member, bool isKept, string manifest)

@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Tests.Features.Status;
 using static EtcdHa.Core.Tests.Cluster.Diagnosis.FactEdits;
@@ -63,6 +64,8 @@ internal static class Casebook
         ["peer URL: a loopback URL of a dead host"] = () => WithPeerUrl(Stacked(Dead, Up, Up), "http://localhost:2380", null, null),
         ["peer URL: an old address of a service"] = () => Service(WithPeerUrl(Healthy, "https://10.0.0.99:2380", false, true)),
         ["peer URL: an old address that drops packets"] = () => WithPeerUrl(Healthy, "https://10.0.0.99:2380", null, true),
+        ["peer URL: etcd accepts peers only on the loopback address"] = () => WithFirstHost(
+            WithPeerUrl(Stacked(Up), "https://127.0.0.1:2380", null, false), ListeningOnLoopback),
         ["peer URL: neither URL answers"] = () => WithPeerUrl(Healthy, "https://10.0.0.99:2380", null, false),
         ["healthy: the member list has another name of the host"] = () => WithPeerUrl(Healthy, "https://infra0.example:2380", true, true),
         ["healthy: the member list has a second peer URL"]
@@ -312,6 +315,13 @@ internal static class Casebook
         {
             PeerUrls = [new(facts.Topology.Members[0], listedLeads, ownLeads)],
         };
+    }
+
+    private static HostFacts ListeningOnLoopback(HostFacts host)
+    {
+        EtcdProcess etcd = host.Etcd.Own[0];
+        etcd = etcd with { Settings = EtcdCommandLine.Read(["--listen-peer-urls=https://127.0.0.1:2380"], [], []) };
+        return host with { Etcd = host.Etcd with { Own = [etcd] } };
     }
 
     private static ClusterFacts Locked() => Healthy.WithHosts(host => host with

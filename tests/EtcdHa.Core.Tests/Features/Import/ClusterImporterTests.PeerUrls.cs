@@ -53,6 +53,21 @@ public sealed partial class ClusterImporterTests
         }
     }
 
+    // kubeadm up to 1.12 wrote such a manifest.
+    [Fact]
+    public async Task A_manifest_with_loopback_peer_flags_keeps_its_other_settings()
+    {
+        const string Loopback = "https://127.0.0.1:2380";
+        await using TestCluster cluster = await WithDataAsync(1);
+        string manifest = cluster.Host.Read(MemberSteps.ManifestPath).Replace("https://10.0.0.6:2380", Loopback, StringComparison.Ordinal);
+        cluster.Host.Write(MemberSteps.ManifestPath, manifest);
+        cluster.StartEtcd("infra0", Flags(cluster, "infra0"));
+
+        EtcdTopology found = (await ImportAsync(cluster, list: new([ListedWithIds(cluster)[0] with { PeerUrls = [Loopback] }])))!.Topology;
+
+        Assert.Equal(("infra0=https://10.0.0.6:2380", null), (found.InitialCluster(), found.Members[0].UnknownSettings));
+    }
+
     [Fact]
     public async Task A_listed_DNS_name_is_kept_if_the_member_listens_at_its_address()
     {

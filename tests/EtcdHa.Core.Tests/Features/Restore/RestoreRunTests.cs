@@ -150,6 +150,21 @@ public sealed class RestoreRunTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_stacked_node_whose_manifest_must_be_replaced_keeps_its_image()
+    {
+        await BuildAsync(t => t with { KubernetesVersion = "v1.31.14", ImageTag = "3.5.30-0" });
+        await File.WriteAllBytesAsync(Cluster.StagingPath + ".db", Snapshot, Token);
+        Cluster.Topology = Cluster.Topology with { ManagedBy = EtcdManager.Kubeadm, ImageTag = "3.5.21-0" };
+        string manifest = Hosts[0].Read(MemberSteps.ManifestPath);
+        Hosts[0].Write(
+            MemberSteps.ManifestPath, manifest.Replace("    - etcd\n", "    - etcd\n    - --removed\n", StringComparison.Ordinal));
+
+        string plan = await PlanAsync(FromSnapshot with { SkipsHashCheck = true });
+
+        Assert.DoesNotContain("3.5.21", plan, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_stacked_restore_uses_the_image_of_the_nodes_with_a_topology_from_before_their_upgrade_and_resumes_with_it()
     {
         await BuildAsync(t => t with { KubernetesVersion = "v1.31.14", ImageTag = "3.5.30-0" });
