@@ -24,6 +24,13 @@ internal static class PeerUrlFindings
             {
                 yield return OfList(facts, member, entry);
             }
+            else if (entry.ParsedPeerUrls.ToArray() is [{ IsRoutable: false } first, _])
+            {
+                yield return new Finding(
+                    PeerUrlDiffers, Warning, member.Name,
+                    $"the member's first peer URL in etcd's member list is {first}. kubeadm join uses only that URL, and then fails",
+                    Update(facts, member, entry));
+            }
             else if (OtherAdvertised(facts, member, entry) is { } advertised)
             {
                 yield return new Finding(

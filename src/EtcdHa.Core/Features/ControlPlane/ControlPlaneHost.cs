@@ -65,11 +65,11 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
         => Endpoints.FindUseAsync(topology, this, cancellationToken);
 
     /// <summary>
-    /// Throws if another cluster answers at the API server's endpoints, as when a copy of a cluster still lists the original's control
-    /// plane. An endpoint that does not answer is accepted, because the certificates that are about to be replaced may be the cause.
+    /// Throws if the API server's endpoints do not lead to the running cluster, as when a copy of a cluster still lists the original's
+    /// control plane. Without a quorum, the host is accepted, because the certificates that are about to be replaced may be the cause.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ControlPlaneOfOtherCluster</c>.</exception>
-    public async Task RefuseOtherClusterAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    public async Task RefuseOtherClusterAsync(EtcdTopology topology, Poll poll, CancellationToken cancellationToken)
     {
         string[] urls = [.. ApiServer.Found.Servers, .. ApiServer.Found.Manifest?.OverrideServers ?? []];
         if (urls.Intersect(topology.ClientUrls()).Any())
@@ -77,7 +77,9 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
             return;
         }
 
-        if (ApiServerEndpoint.UseOf(await Endpoints.IdentifyAsync(topology, urls, cancellationToken)) == EtcdUse.OtherCluster)
+        ApiServerEndpoint[] endpoints = await Endpoints.IdentifyAsync(topology, urls, poll, cancellationToken);
+        bool wasProbed = endpoints.Any(endpoint => endpoint.Error is not null || endpoint.IsOfCluster is not null);
+        if (wasProbed && ApiServerEndpoint.UseOf(endpoints) != EtcdUse.ThisCluster)
         {
             throw new EtcdHostException(EtcdError.ControlPlaneOfOtherCluster, Name, string.Join(", ", urls), topology) { Subject = Name };
         }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using EtcdHa.Core.Cluster.Managers;
 using EtcdHa.Core.Documents.Snapshots;
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;

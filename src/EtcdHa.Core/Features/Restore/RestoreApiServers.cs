@@ -322,11 +322,12 @@ internal sealed class RestoreApiServers(ClusterContext context)
     private async Task IdentifyAsync(Server server, CancellationToken cancellationToken)
     {
         string why;
+        EtcdUse use = EtcdUse.Unknown;
         try
         {
             ApiServerEndpoint[] endpoints = await server.Host.Endpoints.IdentifyAsync(
                 Present, server.Host.ApiServer.Found.Servers, context.StartPoll(EtcdEndpoints.LoadBalancerDelay), cancellationToken);
-            EtcdUse use = ApiServerEndpoint.UseOf(endpoints);
+            use = ApiServerEndpoint.UseOf(endpoints);
             server.IsIdentified = use == EtcdUse.ThisCluster;
             string? error = endpoints.Select(endpoint => endpoint.Error).FirstOrDefault(text => text is not null);
             why = use == EtcdUse.OtherCluster ? "Another etcd answers there." : $"{error ?? "The host forbids SSH tunnels"}.";
@@ -336,13 +337,24 @@ internal sealed class RestoreApiServers(ClusterContext context)
             why = e.Message;
         }
 
-        if (!server.IsIdentified)
+        if (server.IsIdentified)
         {
-            context.Events.Warning(
-                $"The API server on {server.HostName} was not restarted, because it was not verified that "
-                + $"{string.Join(", ", server.Host.ApiServer.Found.Servers)} leads to the restored cluster. {why} If that is a load "
-                + $"balancer for {Topology}, it must forward to {string.Join(", ", Present.ClientUrls())}. For the next step, run:"
-                + CommandText.Status(Topology, context.StagingPath));
+            return;
+        }
+
+        EtcdHostException problem = new(
+            EtcdError.ApiServerNotIdentified, server.HostName, string.Join(", ", server.Host.ApiServer.Found.Servers), why,
+            string.Join(", ", Present.ClientUrls()))
+        {
+            Subject = server.HostName,
+        };
+        if (MayBeDrill || use == EtcdUse.OtherCluster)
+        {
+            context.Events.Warning(problem.Message);
+        }
+        else
+        {
+            context.Events.Incomplete(problem);
         }
     }
 

@@ -66,6 +66,8 @@ internal static class Casebook
         ["peer URL: an old address that drops packets"] = () => WithPeerUrl(Healthy, "https://10.0.0.99:2380", null, true),
         ["peer URL: etcd accepts peers only on the loopback address"] = () => WithFirstHost(
             WithPeerUrl(Stacked(Up), "https://127.0.0.1:2380", null, false), ListeningOnLoopback),
+        ["peer URL: a loopback URL comes before the member's own"]
+            = () => WithPeerUrl(Stacked(Up), "https://127.0.0.1:2380,https://10.0.0.6:2380", null, null),
         ["peer URL: neither URL answers"] = () => WithPeerUrl(Healthy, "https://10.0.0.99:2380", null, false),
         ["healthy: the member list has another name of the host"] = () => WithPeerUrl(Healthy, "https://infra0.example:2380", true, true),
         ["healthy: the member list has a second peer URL"]

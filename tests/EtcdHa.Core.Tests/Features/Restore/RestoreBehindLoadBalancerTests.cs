@@ -17,6 +17,7 @@ public sealed class RestoreBehindLoadBalancerTests
     private const string Restart = "restart the API server and the kubelet";
 
     private readonly List<string> _warnings = [];
+    private readonly List<string> _errors = [];
     private bool _hasQuorum;
     private string? _behindBalancer;
 
@@ -83,18 +84,32 @@ public sealed class RestoreBehindLoadBalancerTests
     }
 
     [Theory]
-    [InlineData("b2", "ControlPlaneOfOtherCluster")]
-    [InlineData("a1", null)]
-    [InlineData(null, null)]
-    public async Task Certificates_are_refused_only_for_a_host_where_another_cluster_answers(string? behindBalancer, string? expected)
+    [InlineData(true, "b2", "ControlPlaneOfOtherCluster")]
+    [InlineData(true, null, "ControlPlaneOfOtherCluster")]
+    [InlineData(true, "a1", null)]
+    [InlineData(false, null, null)]
+    public async Task Certificates_are_refused_for_a_host_whose_endpoint_does_not_lead_to_the_running_cluster(
+        bool hasQuorum, string? behindBalancer, string? expected)
     {
         await using TestHost host = await CreateAsync(isApiServerReady: true);
-        FakeHealth etcd = new() { EditRow = row => row with { ClusterId = "a1", HasQuorum = true }, ClusterAt = _ => behindBalancer };
+        FakeHealth etcd = new() { EditRow = row => row with { ClusterId = "a1", HasQuorum = hasQuorum }, ClusterAt = _ => behindBalancer };
+        var once = new Poll(TimeProvider.System, TimeSpan.Zero, TimeSpan.Zero);
         ControlPlaneHost inspected = await TestControlPlane.InspectAsync(host, etcd);
 
-        Exception? error = await Record.ExceptionAsync(() => inspected.RefuseOtherClusterAsync(Make.Topology(), Token));
+        Exception? error = await Record.ExceptionAsync(() => inspected.RefuseOtherClusterAsync(Make.Topology(), once, Token));
 
         Assert.Equal(expected, ((EtcdHaException?)error)?.ErrorId);
+    }
+
+    [Fact]
+    public async Task A_restore_is_incomplete_if_a_listed_API_server_stays_unidentified()
+    {
+        await using TestHost host = await CreateAsync(isApiServerReady: false);
+        RestoreApiServers servers = await InspectAsync(host);
+
+        await servers.RestartAsync(Token);
+
+        Assert.Equal(["ApiServerNotIdentified"], _errors);
     }
 
     private static async Task<TestHost> CreateAsync(bool isApiServerReady)
@@ -120,7 +135,10 @@ public sealed class RestoreBehindLoadBalancerTests
         host.Install("kube-apiserver", "read -r end");
         using HostProcess process = host.Start(Path.Combine(host.Shell.Bin, "kube-apiserver"), "--etcd-servers=https://10.0.0.99:2379");
         await HangGuard.UntilAsync(() => process.Name == "kube-apiserver");
-        var context = new ClusterContext(Make.Topology(), "/staging", null!, etcd) { Events = new() { Warning = _warnings.Add } };
+        var context = new ClusterContext(Make.Topology(), "/staging", null!, etcd)
+        {
+            Events = new() { Warning = _warnings.Add, Incomplete = error => _errors.Add(((EtcdHaException)error).ErrorId) },
+        };
         var servers = new RestoreApiServers(context) { MayBeDrill = mayBeDrill };
         await servers.InspectAsync(new([await TestControlPlane.InspectAsync(host, etcd)], []), Token);
         return servers;
