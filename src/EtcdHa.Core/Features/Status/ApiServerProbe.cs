@@ -83,7 +83,7 @@ internal sealed class ApiServerProbe(
         return answers with
         {
             Works = works,
-            Problem = problem,
+            Problem = problem.TrimEnd('.'),
             HasTimedOut = requests?.HasTimedOut == true,
             IsForbidden = requests?.IsForbidden == true && isReady != false,
             EndpointError = requests?.EndpointError,
