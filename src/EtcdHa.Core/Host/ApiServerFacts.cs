@@ -32,7 +32,7 @@ internal sealed record ApiServerFacts(
             if printf '%s\n' "$words" | grep -qE '^--encryption-provider-config-automatic-reload(=true)?$'; then continue; fi
             file=$(printf '%s\n' "$words" | sed -n 's/^--encryption-provider-config=//p' | tail -n 1)
             [ -n "$file" ] || continue
-            started=$(($(sed -n 's/^btime //p' /proc/stat) + ${20} / $(getconf CLK_TCK) + 1))
+            started=$(start_time "${20}")
             # A container still sees the old file if a mounted file was replaced.
             for seen in "$file" "$process/root$file"; do
                 changed=$(stat -L -c %Y -- "$seen" 2>/dev/null) || continue
@@ -43,7 +43,7 @@ internal sealed record ApiServerFacts(
 
     public static string Path { get; } = UnixPath.Join(EtcdTopology.DefaultManifestDirectory, "kube-apiserver.yaml");
 
-    public static HostQuery<ApiServerFacts> Query { get; } = new(ProcessScan.Functions + Script, Read)
+    public static HostQuery<ApiServerFacts> Query { get; } = new(ProcessScan.Functions + ProcessStart.TimeFunction + Script, Read)
     {
         Steps = [new PendingFileStep(Path, "", 0), new UnitStep(MemberSteps.KubeletUnit, [], "")],
     };

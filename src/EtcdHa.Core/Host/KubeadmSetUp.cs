@@ -1,4 +1,4 @@
-using System.Globalization;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
@@ -23,10 +23,5 @@ internal static class KubeadmSetUp
             [ $# -lt 2 ] || date -r "$2" '+kubeadm-set-up|%s'
         fi
         """.ReplaceLineEndings("\n"),
-        answer => answer.Values("kubeadm-set-up").Min(ParseTime));
-
-    private static DateTimeOffset? ParseTime(string text)
-        => uint.TryParse(text, CultureInfo.InvariantCulture, out uint seconds) && seconds > 0
-            ? DateTimeOffset.FromUnixTimeSeconds(seconds)
-            : null;
+        answer => answer.Values("kubeadm-set-up").Select(RemoteAnswer.ParseTime).Where(time => time > DateTimeOffset.UnixEpoch).Min());
 }

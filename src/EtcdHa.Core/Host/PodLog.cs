@@ -1,5 +1,5 @@
-using System.Globalization;
 using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
@@ -29,10 +29,7 @@ internal static class PodLog
     public static string[] Records(StaticPodKind pod, HostAnswer answer) => answer.Values($"{pod.Name}-log");
 
     /// <summary>Null if the host has not reported its time.</summary>
-    public static DateTimeOffset? Now(HostAnswer answer)
-        => uint.TryParse(answer.Value("log-time"), CultureInfo.InvariantCulture, out uint time)
-            ? DateTimeOffset.FromUnixTimeSeconds(time)
-            : null;
+    public static DateTimeOffset? Now(HostAnswer answer) => RemoteAnswer.ParseTime(answer.Value("log-time"));
 
     /// <summary>Returns when each container began to log, oldest first. One that has logged nothing yet begins now.</summary>
     public static DateTimeOffset[] Starts(HostAnswer answer)

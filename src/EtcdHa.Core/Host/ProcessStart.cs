@@ -10,17 +10,21 @@ namespace EtcdHa.Core.Host;
 /// </summary>
 internal static class ProcessStart
 {
+    /// <summary>Defines <c>start_time TICKS</c>, which prints a process's start as a Unix time, rounded up to a whole second.</summary>
+    public const string TimeFunction = """
+        start_time() { echo $(($(sed -n 's/^btime //p' /proc/stat) + $1 / 100 + 1)); }
+
+        """;
+
     private const string ApiServer = "kube-apiserver";
     private const string Etcd = "etcd";
 
-    // Start times are rounded up to a whole second.
-    private const string Function = """
+    private const string Function = TimeFunction + """
         started() {
-            boot=$(sed -n 's/^btime //p' /proc/stat)
             for id in $(processes_of "$@"); do
                 { read -r stat < "/proc/$id/stat"; } 2>/dev/null || continue
                 set -- ${stat##*) }
-                printf 'started|%s\n' "$((boot + ${20} / 100 + 1))"
+                printf 'started|%s\n' "$(start_time "${20}")"
             done
         }
 
@@ -31,10 +35,7 @@ internal static class ProcessStart
 
     /// <summary>By the host's clock. The result is null if the API server is not running.</summary>
     public static HostQuery<DateTimeOffset?> OfApiServer { get; } = new(
-        IsApiServerRunning.Script,
-        answer => uint.TryParse(answer.Value("started"), CultureInfo.InvariantCulture, out uint time)
-            ? DateTimeOffset.FromUnixTimeSeconds(time)
-            : null);
+        IsApiServerRunning.Script, answer => RemoteAnswer.ParseTime(answer.Value("started")));
 
     /// <summary>Whether the API server has been running since before the file was last modified.</summary>
     public static HostQuery<bool> IsApiServerOlderThan(string path) => IsOlder(Script(ProcessScan.KubernetesFolder, ApiServer), path);

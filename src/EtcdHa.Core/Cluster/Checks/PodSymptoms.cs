@@ -1,9 +1,9 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using EtcdHa.Core.Documents.Steps;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Kubelet;
 using EtcdHa.Core.Host.Logs;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Cluster.Checks;
 
@@ -56,9 +56,7 @@ internal partial record PodSymptoms(StaticPodKind Pod, bool IsRunning, string? M
 
     /// <summary>Returns a time after the manifest was written. An exit before that says nothing about the manifest.</summary>
     public static DateTimeOffset? ManifestTimeOf(HostAnswer answer)
-        => uint.TryParse(answer.Value("manifest-time"), CultureInfo.InvariantCulture, out uint written)
-            ? DateTimeOffset.FromUnixTimeSeconds(written + 1L)
-            : null;
+        => RemoteAnswer.ParseTime(answer.Value("manifest-time"))?.AddSeconds(1);
 
     public static string[] KubeletLogOf(HostAnswer answer) => [.. answer.Values("kubelet-log").Where(line => !WorkloadUid().IsMatch(line))];
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
@@ -8,6 +9,10 @@ internal record RemoteAnswer(string Host, string Text)
 {
     /// <summary>Unix user and group names never contain this character, so fields can hold them.</summary>
     public const char Separator = '|';
+
+    /// <summary>Reads seconds since 1970; null if the text is missing, or is not such a number.</summary>
+    public static DateTimeOffset? ParseTime(string? text)
+        => uint.TryParse(text, CultureInfo.InvariantCulture, out uint seconds) ? DateTimeOffset.FromUnixTimeSeconds(seconds) : null;
 
     public string[] Values(string name)
     {
