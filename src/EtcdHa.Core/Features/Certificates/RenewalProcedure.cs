@@ -147,7 +147,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         {
             try
             {
-                await host.RefuseOtherClusterAsync(_desired, Context.StartPoll(EtcdEndpoints.LoadBalancerDelay), cancellationToken);
+                await host.RefuseOtherClusterAsync(_desired, cancellationToken);
                 await host.Client.ObserveAsync(cancellationToken);
                 if (_request.Within is not { } within || host.Client.IsDue(within))
                 {

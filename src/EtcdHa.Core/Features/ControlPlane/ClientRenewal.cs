@@ -1,4 +1,5 @@
 using EtcdHa.Core.Cluster.Etcd;
+using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Documents.Steps;
@@ -13,20 +14,12 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// The API server is not restarted, because it rereads the certificate for each connection.
 /// </summary>
 /// <param name="session">A session to the control plane host that allows changes.</param>
-internal sealed class ClientRenewal(ClusterContext context, HostSession session, EtcdSshTarget target)
+internal sealed class ClientRenewal(ClusterContext context, HostSession session, EtcdSshTarget target, EtcdEndpoints endpoints)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
     private CertificateFile _onHost = CertificateFile.OfApiServer(context.Topology.ControlPlaneCertificatesDirectory, manifest: null)[1];
     private EtcdCertificateStatus? _old;
-
-    public HostSession Session => session;
-
-    /// <summary>
-    /// Finds the API server's endpoints if all are load balancers, and waits for them up to a time. The host may be unable to reach a
-    /// member.
-    /// </summary>
-    public required Func<TimeSpan, CancellationToken, Task<IReadOnlyList<MemberUrl>>> FindLoadBalancersAsync { get; init; }
 
     private EtcdTopology Topology => context.Topology;
 
@@ -107,24 +100,17 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
         return (renewed, await QueryAsync(client, cancellationToken));
     }
 
-    /// <summary>Checks each member or load balancer from the control plane host. The certificate need not be installed there.</summary>
+    /// <summary>
+    /// Checks each member from the control plane host, which need not have the certificate. A host whose API server uses only load
+    /// balancers may be unable to reach the members, so the load balancers are then checked instead.
+    /// </summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
         var fromThere = new HealthProbe(new EtcdHealthClient(), context.Ssh.Route with { From = target });
         var access = new EtcdAccess(EtcdClientCredentials.Of(client.CaPem, client.Pem, client.Files[2].Content.Span), AnswerTimeout);
-        IReadOnlyList<EtcdEndpointHealth> answers = [];
-        IReadOnlyList<MemberUrl> balancers = await FindLoadBalancersAsync(TimeSpan.Zero, cancellationToken);
-        if (balancers.Count == 0)
-        {
-            answers = await fromThere.CheckAllAsync(Topology, access, cancellationToken);
-        }
-
-        if (balancers.Count == 0 && !answers.Any(row => row.Healthy))
-        {
-            balancers = await FindLoadBalancersAsync(EtcdEndpoints.LoadBalancerDelay, cancellationToken);
-        }
-
-        if (balancers.Count > 0)
+        IReadOnlyList<EtcdEndpointHealth> answers = await fromThere.CheckAllAsync(Topology, access, cancellationToken);
+        MemberUrl[] balancers = answers.All(row => row.Healthy) ? [] : await FindLoadBalancersAsync(cancellationToken);
+        if (balancers.Length > 0)
         {
             EtcdMember[] standIns = [.. balancers.Select(url => new EtcdMember(url.Host, url.Host) { ClientPort = url.Port })];
             answers = await fromThere.CheckAllAsync(Topology with { ExtraArgs = [], Members = standIns }, access, cancellationToken);
@@ -141,5 +127,13 @@ internal sealed class ClientRenewal(ClusterContext context, HostSession session,
         {
             throw new EtcdClusterException(EtcdError.ClientVerificationFailed, session.HostName, why) { Subject = session.HostName };
         }
+    }
+
+    // Returns none unless all of the API server's endpoints are load balancers for the cluster.
+    private async Task<MemberUrl[]> FindLoadBalancersAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> urls = (await session.QueryAsync(ApiServerFacts.Query, cancellationToken)).Manifest?.Servers ?? [];
+        ApiServerEndpoint[] found = await endpoints.WaitForIdentityAsync(Topology, urls, cancellationToken);
+        return found.All(endpoint => endpoint.IsLoadBalancer) ? [.. urls.Select(MemberUrl.Parse).OfType<MemberUrl>()] : [];
     }
 }

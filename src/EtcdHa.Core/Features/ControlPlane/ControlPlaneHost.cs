@@ -1,13 +1,13 @@
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Safety;
-using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>A control plane host with an open SSH connection. <see cref="ControlPlaneHosts"/> creates it.</summary>
 /// <param name="Member">The member whose client certificate this host gets. If the host runs etcd, this is its own member.</param>
-internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiServer, EtcdMember Member)
+internal sealed record ControlPlaneHost(
+    EtcdSshTarget Target, EtcdMember Member, ApiServerHost ApiServer, EtcdEndpoints Endpoints, ClientRenewal Client)
 {
     private static readonly StoppedControlPlane[] Groups =
         [StoppedControlPlane.ForExternalRestore, StoppedControlPlane.ForObjectRestore, StoppedControlPlane.Held];
@@ -22,10 +22,6 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
     /// <summary>What every command reads from a control plane host.</summary>
     public static IReadOnlyList<HostQuery> Queries { get; } =
         [ApiServerFacts.Query, Identity, AddressCheck.Addresses, .. Groups.Select(group => group.IsStoppedQuery)];
-
-    public EtcdSshTarget Target { get; init; } = null!;
-
-    public EtcdEndpoints Endpoints { get; init; } = null!;
 
     /// <summary>The answer to <see cref="Queries"/>, and to those that the command has added.</summary>
     public HostAnswer Answer { get => field ?? throw new InvalidOperationException($"{Name} has not been inspected."); private init; }
@@ -60,24 +56,40 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
     public async Task<ControlPlaneHost> InspectAsync(IReadOnlyList<HostQuery> more, CancellationToken cancellationToken)
         => With(await Session.QueryAsync([.. Queries, .. more], cancellationToken));
 
-    /// <inheritdoc cref="EtcdEndpoints.FindUseAsync"/>
-    public Task<(EtcdUse Use, ApiServerEndpoint[] Endpoints)> FindUseAsync(EtcdTopology topology, CancellationToken cancellationToken)
-        => Endpoints.FindUseAsync(topology, this, cancellationToken);
+    /// <summary>Decides which etcd the API server uses at its next start.</summary>
+    public async Task<(EtcdUse Use, ApiServerEndpoint[] Endpoints)> FindUseAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> urls = ApiServer.Found.Manifest?.Servers ?? ApiServer.Found.Servers;
+        ApiServerEndpoint[] endpoints = await Endpoints.IdentifyAsync(topology, urls, cancellationToken);
+        bool worksWithoutCluster = ApiServerEndpoint.UseOf(endpoints) == EtcdUse.Unknown
+            && await ApiServer.CanReadEtcdAsync(cancellationToken)
+            && !await Endpoints.HasLeaseAsync(topology, Addresses, cancellationToken);
+        return (ApiServerEndpoint.UseOf(endpoints, worksWithoutCluster), endpoints);
+    }
+
+    /// <summary>Compares the endpoints in the manifest with the members, and also those of a process that has others.</summary>
+    /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>.</exception>
+    public async Task<List<EtcdExternalEndpoint>> CompareEndpointsAsync(EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> urls = ApiServer.RequireManifest().Servers;
+        List<EtcdExternalEndpoint> rows = [.. await Endpoints.CompareAsync(topology, EtcdExternalSource.Manifest, urls, cancellationToken)];
+        foreach (ApiServerProcess process in ApiServer.Found.Processes.Where(process => !process.Servers.SequenceEqual(urls)))
+        {
+            rows.AddRange(await Endpoints.CompareAsync(topology, EtcdExternalSource.Process, process.Servers, cancellationToken));
+        }
+
+        return rows;
+    }
 
     /// <summary>
     /// Throws if the API server's endpoints do not lead to the running cluster, as when a copy of a cluster still lists the original's
     /// control plane. Without a quorum, the host is accepted, because the certificates that are about to be replaced may be the cause.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ControlPlaneOfOtherCluster</c>.</exception>
-    public async Task RefuseOtherClusterAsync(EtcdTopology topology, Poll poll, CancellationToken cancellationToken)
+    public async Task RefuseOtherClusterAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         string[] urls = [.. ApiServer.Found.Servers, .. ApiServer.Found.Manifest?.OverrideServers ?? []];
-        if (urls.Intersect(topology.ClientUrls()).Any())
-        {
-            return;
-        }
-
-        ApiServerEndpoint[] endpoints = await Endpoints.IdentifyAsync(topology, urls, poll, cancellationToken);
+        ApiServerEndpoint[] endpoints = await Endpoints.WaitForIdentityAsync(topology, urls, cancellationToken);
         bool wasProbed = endpoints.Any(endpoint => endpoint.Error is not null || endpoint.IsOfCluster is not null);
         if (wasProbed && ApiServerEndpoint.UseOf(endpoints) != EtcdUse.ThisCluster)
         {

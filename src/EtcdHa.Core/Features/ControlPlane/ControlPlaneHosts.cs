@@ -126,18 +126,9 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
     {
         EtcdTopology topology = context.Topology;
         EtcdMember? own = topology.Members.FirstOrDefault(member => context.Hosts.NameOf(member) == session.HostName);
-        var endpoints = new EtcdEndpoints(session, target, own, context.Etcd);
-        return new(
-            new(context, session, target)
-            {
-                FindLoadBalancersAsync = (wait, token) => endpoints.FindLoadBalancersAsync(topology, context.StartPoll(wait), token),
-            },
-            new(session, ConnectAsync, context.Settings.HealthTimeout, context.Log, context.Clock),
-            own ?? clientMember ?? topology.Members[0])
-        {
-            Target = target,
-            Endpoints = endpoints,
-        };
+        EtcdEndpoints endpoints = new(context, session, target, own);
+        ApiServerHost server = new(session, ConnectAsync, context.Settings.HealthTimeout, context.Log, context.Clock);
+        return new(target, own ?? clientMember ?? topology.Members[0], server, endpoints, new(context, session, target, endpoints));
 
         Task<ISshTransport> ConnectAsync(CancellationToken token) => context.Ssh.Connector.ConnectAsync(resolved, token);
     }

@@ -1,50 +1,100 @@
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Configuration.Topology;
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>Finds out where etcd endpoints lead from one control plane host. Changes nothing.</summary>
 /// <param name="ownMember">The member on this host; null if it has none.</param>
-internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, EtcdMember? ownMember, IEtcdClusterClient etcd)
+internal sealed class EtcdEndpoints(ClusterContext context, HostSession session, EtcdSshTarget target, EtcdMember? ownMember)
 {
     /// <summary>A load balancer needs a few health checks to notice that its servers are back.</summary>
     public static readonly TimeSpan LoadBalancerDelay = TimeSpan.FromSeconds(30);
+
+    // An endpoint may be a DNS name, or 127.0.0.1 for a member on the API server's own host.
+    private const string ResolveFunctions = """
+        addresses_of() {
+            for address in $(getent ahosts "$1" 2>/dev/null | cut -d' ' -f1 | sort -u); do
+                printf 'address|%s|%s\n' "$1" "$address"
+                case $address in 127.* | ::1) for each in $own; do printf 'address|%s|%s\n' "$1" "$each"; done ;; esac
+            done
+        }
+        own=
+        own() { case $(ip -o route get "$1" 2>/dev/null) in local*) own="$own $1" ;; esac; }
+
+        """;
+
+    /// <summary>Finds the endpoints that are the client URLs of members. Connects to none.</summary>
+    public async Task<ApiServerEndpoint[]> ResolveAsync(
+        EtcdTopology topology, IEnumerable<string> endpoints, CancellationToken cancellationToken)
+    {
+        // The usual endpoints need no name resolution on the host.
+        string[] urls = [.. endpoints.Take(MostHosts.MaxAddresses)];
+        ApiServerEndpoint[] plain = [.. urls.Select(url => new ApiServerEndpoint(url, topology.Members.FirstOrDefault(m => IsAt(m, url))))];
+        if (plain.All(endpoint => endpoint.Member is not null))
+        {
+            return plain;
+        }
+
+        IReadOnlyList<EtcdExternalEndpoint> rows =
+            await CompareWithMembersAsync(topology, EtcdExternalSource.Manifest, urls, cancellationToken);
+        return [.. urls.Zip(rows, (url, row) => new ApiServerEndpoint(url, row.State == EtcdExternalState.Ok ? row.EndpointMember : null))];
+
+        bool IsAt(EtcdMember member, string url)
+            => url == member.ClientUrl(topology)
+                || (member == ownMember && url == $"https://127.0.0.1:{member.EffectiveClientPort(topology)}");
+    }
 
     /// <summary>
     /// Finds the endpoints that lead to the cluster. A load balancer can be identified only while the cluster has a quorum.
     /// </summary>
     public async Task<ApiServerEndpoint[]> IdentifyAsync(
         EtcdTopology topology, IEnumerable<string> urls, CancellationToken cancellationToken)
-        => (await SearchAsync(topology, urls, cancellationToken)).Endpoints;
-
-    /// <summary>Repeats the identification while no endpoint answers.</summary>
-    public Task<ApiServerEndpoint[]> IdentifyAsync(
-        EtcdTopology topology, IEnumerable<string> urls, Poll poll, CancellationToken cancellationToken) => poll.UntilAsync(
-            () => IdentifyAsync(topology, urls, cancellationToken),
-            found => ApiServerEndpoint.UseOf(found) != EtcdUse.Unknown || found.All(endpoint => endpoint.Error is null), cancellationToken);
-
-    /// <summary>Decides which etcd the API server of this host uses at its next start.</summary>
-    public async Task<(EtcdUse Use, ApiServerEndpoint[] Endpoints)> FindUseAsync(
-        EtcdTopology topology, ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        ApiServerFacts server = host.ApiServer.Found;
-        IReadOnlyList<string> urls = server.Manifest?.Servers ?? server.Servers;
-        if (urls.Count == 0)
+        ApiServerEndpoint[] endpoints = await ResolveAsync(topology, urls, cancellationToken);
+        if (endpoints.All(endpoint => endpoint.Member is not null))
         {
-            // Nothing contradicts the topology, which lists the host.
-            return (EtcdUse.ThisCluster, []);
+            return endpoints;
         }
 
-        (ApiServerEndpoint[] endpoints, EtcdMember? running) = await SearchAsync(topology, urls, cancellationToken);
-        bool worksWithoutCluster = ApiServerEndpoint.UseOf(endpoints) == EtcdUse.Unknown
-            && await host.ApiServer.CanReadEtcdAsync(cancellationToken)
-            && !await HasLeaseAsync();
-        return (ApiServerEndpoint.UseOf(endpoints, worksWithoutCluster), endpoints);
+        // The members are asked for their cluster ID, because a restore changes it.
+        string?[] ids = [.. (await FindRunningMembersAsync(topology, cancellationToken)).Select(row => row.ClusterId)];
+        return ids.Length == 0 ? endpoints : await Task.WhenAll(endpoints.Select(ProbeUnknownAsync));
 
-        async Task<bool> HasLeaseAsync() => running is not null
-            && (await etcd.CallAsync(topology, running, KubernetesUse.Read, cancellationToken)).Leases.Intersect(host.Addresses).Any();
+        async Task<ApiServerEndpoint> ProbeUnknownAsync(ApiServerEndpoint endpoint)
+            => endpoint.Member is null ? await ProbeAsync(topology, endpoint, ids, cancellationToken) : endpoint;
+    }
+
+    /// <summary>
+    /// Identifies endpoints only until it is clear which cluster they lead to. Waits up to <see cref="LoadBalancerDelay"/> for an answer.
+    /// </summary>
+    public async Task<ApiServerEndpoint[]> WaitForIdentityAsync(
+        EtcdTopology topology, IReadOnlyList<string> urls, CancellationToken cancellationToken)
+    {
+        ApiServerEndpoint[] resolved = await ResolveAsync(topology, urls, cancellationToken);
+        if (ApiServerEndpoint.UseOf(resolved) == EtcdUse.ThisCluster)
+        {
+            return resolved;
+        }
+
+        return await context.StartPoll(LoadBalancerDelay).UntilAsync(
+            () => IdentifyAsync(topology, urls, cancellationToken),
+            found => ApiServerEndpoint.UseOf(found) != EtcdUse.Unknown || found.All(endpoint => endpoint.Error is null), cancellationToken);
+    }
+
+    /// <summary>Checks whether the running cluster has the lease of an API server at one of some addresses.</summary>
+    public async Task<bool> HasLeaseAsync(EtcdTopology topology, IEnumerable<string> addresses, CancellationToken cancellationToken)
+    {
+        if (await FindRunningMembersAsync(topology, cancellationToken) is not [{ Member: { } running }, ..])
+        {
+            return false;
+        }
+
+        KubernetesUse kubernetes = await context.Etcd.CallAsync(topology, running, KubernetesUse.Read, cancellationToken);
+        return kubernetes.Leases.Intersect(addresses).Any();
     }
 
     /// <summary>
@@ -60,68 +110,20 @@ internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, E
         return urls.Count == 0 || (await IdentifyAsync(topology, others, cancellationToken)).Any(one => one.IsOfCluster != true);
     }
 
-    /// <summary>Returns the endpoints of the host's API server if all of them are load balancers for the cluster; otherwise none.</summary>
-    public async Task<IReadOnlyList<MemberUrl>> FindLoadBalancersAsync(
-        EtcdTopology topology, Poll poll, CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns one row for each endpoint, and then one for each missing member. Beside only load balancers, no member is missing.
+    /// </summary>
+    public async Task<IEnumerable<EtcdExternalEndpoint>> CompareAsync(
+        EtcdTopology topology, EtcdExternalSource source, IReadOnlyList<string> urls, CancellationToken cancellationToken)
     {
-        IReadOnlyList<string> urls = (await session.QueryAsync(ApiServerFacts.Query, cancellationToken)).Manifest?.Servers ?? [];
-        if (urls.Intersect(topology.ClientUrls()).Any())
-        {
-            return [];
-        }
-
-        ApiServerEndpoint[] endpoints = await IdentifyAsync(topology, urls, poll, cancellationToken);
-        return endpoints.All(endpoint => endpoint.IsLoadBalancer) ? [.. urls.Select(MemberUrl.Parse).OfType<MemberUrl>()] : [];
-    }
-
-    /// <summary>Lets load balancers pass a comparison with the members. Beside only load balancers, no member is missing.</summary>
-    public async Task<List<EtcdExternalEndpoint>> AcceptLoadBalancersAsync(
-        EtcdTopology topology, IReadOnlyList<EtcdExternalEndpoint> rows, CancellationToken cancellationToken)
-    {
-        IEnumerable<string> others = rows.Where(row => row.State is EtcdExternalState.NotMember or EtcdExternalState.WrongPort)
-            .Select(row => row.Endpoint).Distinct();
+        IReadOnlyList<EtcdExternalEndpoint> rows = await CompareWithMembersAsync(topology, source, urls, cancellationToken);
         HashSet<string> balancers =
-            [.. (await IdentifyAsync(topology, others, cancellationToken)).Where(one => one.IsLoadBalancer).Select(one => one.Url)];
-        List<EtcdExternalEndpoint> result = [];
-        foreach (EtcdExternalEndpoint row in rows)
-        {
-            if (balancers.Contains(row.Endpoint))
-            {
-                result.Add(row with { State = EtcdExternalState.Ok, EndpointMember = null, Reason = null });
-            }
-            else if (row.State != EtcdExternalState.Missing || !HasOnlyBalancers(row.Source))
-            {
-                result.Add(row);
-            }
-        }
-
-        return result;
-
-        bool HasOnlyBalancers(EtcdExternalSource source)
-        {
-            string[] urls = [.. rows.Where(row => row.Source == source && row.State != EtcdExternalState.Missing).Select(r => r.Endpoint)];
-            return urls.Length > 0 && balancers.IsSupersetOf(urls);
-        }
-    }
-
-    /// <summary>Finds the endpoints that are the client URLs of members. Connects to none.</summary>
-    public async Task<ApiServerEndpoint[]> ResolveAsync(
-        EtcdTopology topology, IEnumerable<string> endpoints, CancellationToken cancellationToken)
-    {
-        // The usual endpoints need no name resolution on the host.
-        string[] urls = [.. endpoints.Take(MostHosts.MaxAddresses)];
-        ApiServerEndpoint[] plain = [.. urls.Select(url => new ApiServerEndpoint(url, topology.Members.FirstOrDefault(m => IsAt(m, url))))];
-        if (plain.All(endpoint => endpoint.Member is not null))
-        {
-            return plain;
-        }
-
-        IReadOnlyList<EtcdExternalEndpoint> rows = await ControlPlaneInspector.CompareAsync(session, topology, urls, cancellationToken);
-        return [.. urls.Zip(rows, (url, row) => new ApiServerEndpoint(url, row.State == EtcdExternalState.Ok ? row.EndpointMember : null))];
-
-        bool IsAt(EtcdMember member, string url)
-            => url == member.ClientUrl(topology)
-                || (member == ownMember && url == $"https://127.0.0.1:{member.EffectiveClientPort(topology)}");
+            [.. (await IdentifyAsync(topology, urls, cancellationToken)).Where(one => one.IsLoadBalancer).Select(one => one.Url)];
+        bool hasOnlyBalancers = urls.Count > 0 && balancers.IsSupersetOf(urls);
+        return from row in rows
+               where !hasOnlyBalancers || row.State != EtcdExternalState.Missing
+               select balancers.Contains(row.Endpoint) ? row with { State = EtcdExternalState.Ok, EndpointMember = null, Reason =
+                   null } : row;
     }
 
     /// <summary>
@@ -136,7 +138,7 @@ internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, E
             return endpoint with { Error = "it is not an https URL with a port" };
         }
 
-        EtcdEndpointHealth row = await etcd.CheckFromAsync(topology, target, url, cancellationToken);
+        EtcdEndpointHealth row = await context.Etcd.CheckFromAsync(topology, target, url, cancellationToken);
         return row switch
         {
             // A removed member that has not learned of its removal still has the cluster's ID.
@@ -147,34 +149,24 @@ internal sealed class EtcdEndpoints(HostSession session, EtcdSshTarget target, E
         };
     }
 
-    // The members are asked for their cluster ID, because a restore changes it.
-    private async Task<(ApiServerEndpoint[] Endpoints, EtcdMember? Running)> SearchAsync(
-        EtcdTopology topology, IEnumerable<string> urls, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<EtcdExternalEndpoint>> CompareWithMembersAsync(
+        EtcdTopology topology, EtcdExternalSource source, IReadOnlyList<string> urls, CancellationToken cancellationToken)
     {
-        ApiServerEndpoint[] endpoints = await ResolveAsync(topology, urls, cancellationToken);
-        if (endpoints.All(endpoint => endpoint.Member is not null))
-        {
-            return (endpoints, null);
-        }
-
-        EtcdEndpointHealth[] running = await FindRunningMembersAsync(topology, cancellationToken);
-        if (running.Length == 0)
-        {
-            return (endpoints, null);
-        }
-
-        string?[] ids = [.. running.Select(row => row.ClusterId)];
-        return (await Task.WhenAll(endpoints.Select(ProbeUnknownAsync)), running[0].Member);
-
-        async Task<ApiServerEndpoint> ProbeUnknownAsync(ApiServerEndpoint endpoint)
-            => endpoint.Member is null ? await ProbeAsync(topology, endpoint, ids, cancellationToken) : endpoint;
+        IEnumerable<string> hosts = urls.Select(ExternalEndpoints.HostOf).OfType<string>().Distinct();
+        string script = ResolveFunctions
+            + string.Concat(topology.Members.Select(member => $"own {PosixShell.Quote(member.Address)}\n"))
+            + string.Concat(hosts.Select(host => $"addresses_of {PosixShell.Quote(host)}\n"));
+        var query = new HostQuery<ILookup<string, string>>(script, answer => answer.Rows("address", 2).ToLookup(a => a[0], a => a[1]));
+        EtcdExternalEndpoint template = new() { Topology = topology, HostName = session.HostName, Source = source, Endpoint = "" };
+        return ExternalEndpoints.Compare(template, urls, await session.QueryAsync(query, cancellationToken));
     }
 
     private async Task<EtcdEndpointHealth[]> FindRunningMembersAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         try
         {
-            return [.. (await etcd.CheckAsync(topology, cancellationToken)).Where(row => row is { HasQuorum: true, ClusterId: not null })];
+            IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(topology, cancellationToken);
+            return [.. rows.Where(row => row is { HasQuorum: true, ClusterId: not null })];
         }
         catch (EtcdCertificateException)
         {

@@ -138,8 +138,9 @@ internal sealed class MigrationControlPlane : IAsyncDisposable
                     + "the command reports it as a client.");
         }
 
-        EtcdTopology old = _topologies.With(_topologies.Old);
-        if (!_isUndo && await ControlPlaneInspector.UsesAnyAsync(host.Session, old, manifest.OverrideServers, cancellationToken))
+        ApiServerEndpoint[] overrides =
+            await host.Endpoints.ResolveAsync(_topologies.With(_topologies.Old), manifest.OverrideServers.Distinct(), cancellationToken);
+        if (!_isUndo && ApiServerEndpoint.UseOf(overrides) == EtcdUse.ThisCluster)
         {
             throw MigrationErrors.Refused(
                 Combined, $"the API server on {host.Name} has an old member in --etcd-servers-overrides",

@@ -20,7 +20,7 @@ namespace EtcdHa.Core.Features.Restore;
 /// its host are stopped.
 /// </remarks>
 /// <param name="context">The restored cluster.</param>
-internal sealed class RestoreApiServers(ClusterContext context)
+internal sealed class RestoreApiServers(ClusterContext context, RestoreScope scope)
 {
     private readonly List<Server> _servers = [];
     private readonly List<string> _restarted = [];
@@ -31,18 +31,6 @@ internal sealed class RestoreApiServers(ClusterContext context)
 
     /// <summary>The members that have no host yet.</summary>
     public IReadOnlyList<EtcdMember> Missing { get; init; } = [];
-
-    /// <summary>The client URLs that the cluster had before the restore or at the time of the snapshot.</summary>
-    public IReadOnlyList<string> OldEndpoints { get; init; } = [];
-
-    /// <summary>Whether the operator has moved the cluster, so that an API server with only old endpoints belongs to it too.</summary>
-    public bool FollowsAddresses { get; init; }
-
-    /// <summary>
-    /// Whether the data is from other hosts. A topology that the operator has edited for a drill may still list the production control
-    /// plane.
-    /// </summary>
-    public bool MayBeDrill { get; init; }
 
     /// <summary>The hosts whose controllers may be those of another cluster, and must keep running.</summary>
     public HashSet<string> OfOtherClusters { get; } = [];
@@ -236,7 +224,7 @@ internal sealed class RestoreApiServers(ClusterContext context)
     /// <summary>Restarts the API servers one at a time. Failed restarts are reported through <see cref="Failure()"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(_servers.Where(server => !server.IsIdentified).Select(server => IdentifyAsync(server, cancellationToken)));
+        await Task.WhenAll(Restartable.Where(server => !server.IsIdentified).Select(server => IdentifyAsync(server, cancellationToken)));
         _servers.RemoveAll(server => !server.IsIdentified);
 
         // Restart even if no other API server is ready. A cache with data from before the restore is worse than a short outage.
@@ -289,25 +277,9 @@ internal sealed class RestoreApiServers(ClusterContext context)
             return;
         }
 
-        (EtcdUse use, ApiServerEndpoint[] endpoints) = await host.FindUseAsync(Topology, cancellationToken);
-        bool hasOldEndpoints = endpoints.Any(endpoint => endpoint.IsOfCluster != true && OldEndpoints.Contains(endpoint.Url));
-        bool isIdentified = use == EtcdUse.ThisCluster || (FollowsAddresses && hasOldEndpoints);
-        if (!isIdentified && (use == EtcdUse.OtherCluster || (MayBeDrill && hasOldEndpoints)))
-        {
-            context.Events.Warn(
-                $"The API server on {host} will not be restarted, because it does not use {Topology}: {UrlsOf(endpoints)}.",
-                FollowUps.RedirectApiServers);
-            OfOtherClusters.Add(host.Name);
-            return;
-        }
-
-        bool needsFiles = host.ApiServer.Found.Manifest is not null && await TrustsOtherCaAsync(host.Session, cancellationToken);
-        _servers.Add(new(host, isIdentified && hasOldEndpoints, needsFiles)
-        {
-            IsIdentified = isIdentified,
-            HasOnlyOldEndpoints = isIdentified && use != EtcdUse.ThisCluster,
-        });
-        if (!MayBeDrill || (isIdentified && endpoints.Length > 0))
+        (EtcdUse present, ApiServerEndpoint[] endpoints) = await host.FindUseAsync(Topology, cancellationToken);
+        EtcdUse use = scope.UseAfterRestore(present, endpoints);
+        if (scope.MayStopControllers(use))
         {
             Controllers.Add(host);
         }
@@ -316,6 +288,22 @@ internal sealed class RestoreApiServers(ClusterContext context)
             OfOtherClusters.Add(host.Name);
         }
 
+        if (use == EtcdUse.OtherCluster)
+        {
+            string urls = string.Join(", ", endpoints.Select(endpoint => endpoint.Url));
+            context.Events.Warn(
+                $"The API server on {host} will not be restarted, because it does not use {Topology}: {urls}.",
+                FollowUps.RedirectApiServers);
+            return;
+        }
+
+        bool isIdentified = use == EtcdUse.ThisCluster;
+        bool needsFiles = host.ApiServer.Found.Manifest is not null && await TrustsOtherCaAsync(host.Session, cancellationToken);
+        _servers.Add(new(host, NeedsEndpoints: isIdentified && scope.HasOldEndpoint(endpoints), needsFiles)
+        {
+            IsIdentified = isIdentified,
+            HasOnlyOldEndpoints = isIdentified && present != EtcdUse.ThisCluster,
+        });
         host.ApiServer.RequireRestartable();
     }
 
@@ -325,8 +313,8 @@ internal sealed class RestoreApiServers(ClusterContext context)
         EtcdUse use = EtcdUse.Unknown;
         try
         {
-            ApiServerEndpoint[] endpoints = await server.Host.Endpoints.IdentifyAsync(
-                Present, server.Host.ApiServer.Found.Servers, context.StartPoll(EtcdEndpoints.LoadBalancerDelay), cancellationToken);
+            ApiServerEndpoint[] endpoints =
+                await server.Host.Endpoints.WaitForIdentityAsync(Present, server.Host.ApiServer.Found.Servers, cancellationToken);
             use = ApiServerEndpoint.UseOf(endpoints);
             server.IsIdentified = use == EtcdUse.ThisCluster;
             string? error = endpoints.Select(endpoint => endpoint.Error).FirstOrDefault(text => text is not null);
@@ -348,7 +336,7 @@ internal sealed class RestoreApiServers(ClusterContext context)
         {
             Subject = server.HostName,
         };
-        if (MayBeDrill || use == EtcdUse.OtherCluster)
+        if (scope.MayBeDrill || use == EtcdUse.OtherCluster)
         {
             context.Events.Warning(problem.Message);
         }
@@ -357,8 +345,6 @@ internal sealed class RestoreApiServers(ClusterContext context)
             context.Events.Incomplete(problem);
         }
     }
-
-    private static string UrlsOf(IEnumerable<ApiServerEndpoint> endpoints) => string.Join(", ", endpoints.Select(one => one.Url));
 
     private async Task<bool> TrustsOtherCaAsync(HostSession session, CancellationToken cancellationToken)
     {

@@ -204,33 +204,9 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
     protected override async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreState state = await Restore.ObserveAsync(cancellationToken);
-        EtcdTopology original = request.Original ?? Context.Topology;
         _controlPlane ??= new(Context.With(state.Desired with { Members = state.Members }));
-        IReadOnlyList<EtcdSnapshotMember> saved = state.Source.Content?.Members ?? [];
-        bool followsAddresses = request is { Original: not null, IsCopy: false };
-        MemberUrl[] savedHosts =
-        [
-            .. saved.SelectMany(member => member.PeerUrls.Concat(member.ClientUrls)).Select(MemberUrl.Parse).OfType<MemberUrl>()
-                .Where(url => url.IsRoutable),
-        ];
-        bool isFromOtherHosts = savedHosts.Length > 0 && !savedHosts.Any(url => state.Desired.Members.Any(member => member.IsAt(url.Host)));
-
-        // A client URL that several members advertise is that of a load balancer.
-        IEnumerable<string> savedUrls = saved.SelectMany(member => member.ClientUrls).GroupBy(url => url)
-            .Where(same => same.Count() == 1).Select(same => same.Key);
-        ApiServers = new(Context.With(state.Desired))
-        {
-            Ca = state.Ca.Certificate,
-            Missing = state.Missing,
-            OldEndpoints =
-            [
-                .. original.ClientUrls(),
-                .. original.ManagedBy == EtcdManager.Kubeadm ? [$"https://127.0.0.1:{original.ClientPort}"] : Array.Empty<string>(),
-                .. savedUrls,
-            ],
-            FollowsAddresses = followsAddresses,
-            MayBeDrill = request.IsCopy || (isFromOtherHosts && !followsAddresses),
-        };
+        RestoreScope scope = RestoreScope.Of(request, Context.Topology, state.Source.Content?.Members ?? []);
+        ApiServers = new(Context.With(state.Desired), scope) { Ca = state.Ca.Certificate, Missing = state.Missing };
         InspectedHosts listed = await _controlPlane.InspectAsync(
             state.Desired.WithoutStackedNodes(), [StoppedControlPlane.ForExternalRestore.Query], cancellationToken);
         await ApiServers.InspectAsync(listed, cancellationToken);

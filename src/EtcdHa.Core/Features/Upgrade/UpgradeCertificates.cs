@@ -1,7 +1,8 @@
 using EtcdHa.Core.Configuration.Topology;
 using EtcdHa.Core.Documents.Pki;
 using EtcdHa.Core.Engine;
-using EtcdHa.Core.Features.Certificates;
+using EtcdHa.Core.Features.ControlPlane;
+using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.Certificates;
 
 namespace EtcdHa.Core.Features.Upgrade;
@@ -50,19 +51,14 @@ internal sealed class UpgradeCertificates(ClusterContext context)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(HostTimeout);
-        var inspector = new CertificateInspector(
-            context.Ssh.Connector, new(context.Clock.GetUtcNow(), TimeSpan.Zero), context.Log, limit.Token);
-        EtcdCertificateStatus place = new()
-        {
-            Topology = context.Topology,
-            Source = EtcdCertificateSource.ControlPlane,
-            Name = "",
-            Path = "",
-        };
-        List<EtcdCertificateStatus> files = [];
+        await using ControlPlaneHosts controlPlane = new(context) { IsReadOnly = true };
+        IReadOnlyList<EtcdCertificateStatus> files;
         try
         {
-            await inspector.InspectApiServerAsync(place, context.Ssh.Targets.Resolve(host, context.Topology), files.Add);
+            HostSession session = (await controlPlane.OpenAsync(host, limit.Token)).Session;
+            CertificateReview review = new(context.Clock.GetUtcNow(), TimeSpan.Zero);
+            files = await new HostCertificates(review, HostCertificates.TemplateFor(session, context.Topology, member: null))
+                .OfApiServerAsync(session, limit.Token);
         }
         catch (Exception e) when (e is EtcdHaException or OperationCanceledException)
         {

@@ -114,12 +114,12 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
             ThrottleLimit,
             async (host, output, token) =>
             {
-                ControlPlaneHost opened = await controlPlane.OpenAsync(host, token);
+                ControlPlaneHost opened = await (await controlPlane.OpenAsync(host, token)).InspectAsync([], token);
                 HostSession session = opened.Session;
                 List<EtcdExternalEndpoint> rows = [];
-                if (file is null || (await session.QueryAsync(ApiServerFacts.Query, token)).Exists)
+                if (file is null || opened.ApiServer.Exists)
                 {
-                    rows.AddRange((await ControlPlaneInspector.InspectApiServerAsync(session, topology, token)).Rows);
+                    rows.AddRange(await opened.CompareEndpointsAsync(topology, token));
                 }
 
                 if (check is not null)
@@ -132,11 +132,10 @@ public sealed class TestEtcdExternalConfigCommand : ClusterCommand
                 // All control plane hosts share one kubeadm configuration, so report it only once.
                 if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
                 {
-                    string source = file?.Source ?? KubeadmConfigMap.Name;
-                    rows.AddRange(await ControlPlaneInspector.InspectKubeadmConfigAsync(session, topology, kubeadm, source, token));
+                    IReadOnlyList<string> urls = ObservedExternalEtcd.Read(kubeadm, file?.Source ?? KubeadmConfigMap.Name).Endpoints;
+                    rows.AddRange(await opened.Endpoints.CompareAsync(topology, EtcdExternalSource.KubeadmConfig, urls, token));
                 }
 
-                rows = await opened.Endpoints.AcceptLoadBalancersAsync(topology, rows, token);
                 Interlocked.Increment(ref inspectedHosts);
                 output.WriteAll(rows.Where(IsSelected));
             },

@@ -61,7 +61,7 @@ public sealed class CaRotatorTests
             Begun = begun,
             IsOutgoingExpired = isOldCaExpired,
             WasOldCaRemoved = isRollback && begun == EtcdCaRotationPhase.TrustBoth,
-            ControlPlane = [new(null!, server, cluster.Member)],
+            ControlPlane = [new(new("cp0"), cluster.Member, server, null!, null!)],
         };
 
         Phase[] phases = Phases(state, new() { IsRollback = isRollback });

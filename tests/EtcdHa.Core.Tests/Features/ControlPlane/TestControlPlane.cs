@@ -1,5 +1,7 @@
+using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.ControlPlane;
 using EtcdHa.Core.Host;
+using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Engine;
 using EtcdHa.Core.Tests.Host;
 
@@ -13,11 +15,9 @@ internal static class TestControlPlane
         ApiServerHost server = new(
             host.Session, token => host.Connector.ConnectAsync(TestHost.Target, token), TimeSpan.Zero, new(_ => { }, _ => { }),
             TimeProvider.System);
-        ControlPlaneHost opened = new(null!, server, new("infra0", "10.0.0.6"))
-        {
-            Target = new("cp0"),
-            Endpoints = new(host.Session, new("cp0"), ownMember: null, etcd),
-        };
+        ClusterContext context = new(Make.Topology(), "/staging", null!, etcd) { Clock = new HealthQueryClock(etcd) };
+        EtcdEndpoints endpoints = new(context, host.Session, new("cp0"), ownMember: null);
+        ControlPlaneHost opened = new(new("cp0"), new("infra0", "10.0.0.6"), server, endpoints, null!);
         return opened.InspectAsync([StoppedControlPlane.ForExternalRestore.Query], TestContext.Current.CancellationToken);
     }
 }

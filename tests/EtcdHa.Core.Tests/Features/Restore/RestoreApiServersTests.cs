@@ -12,7 +12,7 @@ public sealed class RestoreApiServersTests
             new EtcdTopology { KubernetesVersion = "v1.33.13", Members = [new("infra0", "10.0.0.6")], ControlPlane = [new("cp1")] };
         List<string> warnings = [];
         var context = new ClusterContext(topology, "/staging", null!, null!) { Events = new() { Warning = warnings.Add } };
-        var servers = new RestoreApiServers(context);
+        var servers = new RestoreApiServers(context, new([], FollowsAddresses: false, MayBeDrill: false));
         var lost = new EtcdSshException(EtcdError.SshConnectionLost, "cp1");
 
         await servers.InspectAsync(new([], [(new("cp1"), lost)]), TestContext.Current.CancellationToken);

@@ -67,6 +67,23 @@ public sealed class RestoreBehindLoadBalancerTests
             => Assert.StartsWith("if it uses the restored cluster", change.Action, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task The_controllers_beside_an_invalid_API_server_manifest_are_stopped_except_in_a_drill(bool mayBeDrill, int stopped)
+    {
+        await using TestHost host = await CreateAsync(isApiServerReady: false);
+        host.Write(ApiServerFacts.Path, "spec: [");
+        ClusterContext context = new(Make.Topology(), "/staging", null!, new FakeHealth());
+        RestoreApiServers servers = new(context, new([], FollowsAddresses: false, mayBeDrill));
+
+        await servers.InspectAsync(new([await TestControlPlane.InspectAsync(host, new())], []), Token);
+        await servers.RestartAsync(Token);
+
+        Assert.Equal(stopped, servers.Controllers.Pods.Hosts.Count);
+        Assert.Contains("not a static pod", servers.Failure().Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task No_file_is_replaced_if_another_cluster_answers_after_the_restore()
     {
@@ -93,10 +110,9 @@ public sealed class RestoreBehindLoadBalancerTests
     {
         await using TestHost host = await CreateAsync(isApiServerReady: true);
         FakeHealth etcd = new() { EditRow = row => row with { ClusterId = "a1", HasQuorum = hasQuorum }, ClusterAt = _ => behindBalancer };
-        var once = new Poll(TimeProvider.System, TimeSpan.Zero, TimeSpan.Zero);
         ControlPlaneHost inspected = await TestControlPlane.InspectAsync(host, etcd);
 
-        Exception? error = await Record.ExceptionAsync(() => inspected.RefuseOtherClusterAsync(Make.Topology(), once, Token));
+        Exception? error = await Record.ExceptionAsync(() => inspected.RefuseOtherClusterAsync(Make.Topology(), Token));
 
         Assert.Equal(expected, ((EtcdHaException?)error)?.ErrorId);
     }
@@ -139,7 +155,7 @@ public sealed class RestoreBehindLoadBalancerTests
         {
             Events = new() { Warning = _warnings.Add, Incomplete = error => _errors.Add(((EtcdHaException)error).ErrorId) },
         };
-        var servers = new RestoreApiServers(context) { MayBeDrill = mayBeDrill };
+        var servers = new RestoreApiServers(context, new([], FollowsAddresses: false, mayBeDrill));
         await servers.InspectAsync(new([await TestControlPlane.InspectAsync(host, etcd)], []), Token);
         return servers;
     }

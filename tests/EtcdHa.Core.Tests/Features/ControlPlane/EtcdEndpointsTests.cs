@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Tests.Features.ControlPlane;
 
 /// <summary>Queries a test host for the etcd settings of its API server.</summary>
 [Integration]
-public sealed class ControlPlaneInspectorTests
+public sealed class EtcdEndpointsTests
 {
     [Fact]
     public async Task Endpoints_are_compared_after_their_names_are_resolved_on_the_host()
@@ -17,11 +17,11 @@ public sealed class ControlPlaneInspectorTests
         host.Install("getent", """[ "$1 $2" = 'ahosts etcd-b' ] && echo '10.0.0.7 STREAM etcd-b' || exec /usr/bin/getent $*""");
         host.Write(
             ApiServerFacts.Path, ApiServerManifestTests.OfKubeadm.Replace("https://10.0.0.7", "https://etcd-b", StringComparison.Ordinal));
+        ControlPlaneHost inspected = await TestControlPlane.InspectAsync(host, new());
 
-        (ApiServerFacts server, IReadOnlyList<EtcdExternalEndpoint> rows) =
-            await ControlPlaneInspector.InspectApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken);
+        List<EtcdExternalEndpoint> rows = await inspected.CompareEndpointsAsync(Make.Topology(), TestContext.Current.CancellationToken);
 
-        Assert.Equal(["https://10.0.0.6:2379", "https://etcd-b:2379"], server.Manifest!.Servers);
+        Assert.Equal(["https://10.0.0.6:2379", "https://etcd-b:2379"], inspected.ApiServer.Found.Servers);
         Assert.Equal(
             [("infra0", EtcdExternalState.Ok), ("infra1", EtcdExternalState.Ok), ("infra2", EtcdExternalState.Missing)],
             rows.Where(r => r.Source == EtcdExternalSource.Manifest).Select(r => (r.EndpointMember!.Name, r.State)));
@@ -31,9 +31,10 @@ public sealed class ControlPlaneInspectorTests
     public async Task A_host_without_an_API_server_is_refused_and_without_kubectl_the_kubeadm_config_is_unknown()
     {
         await using TestHost host = await TestHost.CreateAsync();
+        ControlPlaneHost inspected = await TestControlPlane.InspectAsync(host, new());
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
-            () => ControlPlaneInspector.InspectApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken));
+            () => inspected.CompareEndpointsAsync(Make.Topology(), TestContext.Current.CancellationToken));
 
         Assert.Equal("ApiServerNotFound", error.ErrorId);
         Assert.Null(await host.Session.QueryAsync(KubeadmConfigMap.Query, TestContext.Current.CancellationToken));
