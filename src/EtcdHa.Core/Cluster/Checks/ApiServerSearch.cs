@@ -36,7 +36,16 @@ internal sealed class ApiServerSearch(HostSession session, string host, int port
         {
             Uptime = PodLog.Now(answer) - answer.Of(ProcessStart.OfApiServer),
             LastRun = LastRunOf(answer),
+            ManifestAge = ManifestAgeOf(symptoms, answer),
         };
+    }
+
+    // A manifest that is written again with the same content does not end a crash loop.
+    private static TimeSpan? ManifestAgeOf(PodSymptoms symptoms, HostAnswer answer)
+    {
+        bool isInCrashLoop = symptoms.PodErrors.Any(error => error.Contains("CrashLoopBackOff", StringComparison.Ordinal));
+        TimeSpan? age = PodLog.Now(answer) - PodSymptoms.ManifestTimeOf(answer);
+        return isInCrashLoop || age < -Rounding ? null : age;
     }
 
     private static PodFault[] FaultsOf(PodChecks checks, PodSymptoms symptoms)
@@ -141,6 +150,9 @@ internal sealed record ApiServerPod(IReadOnlyList<PodFault> Faults, IReadOnlyLis
 
     /// <summary>Null if the API server is not running.</summary>
     public TimeSpan? Uptime { get; init; }
+
+    /// <summary>Null if the manifest's time is unknown or in the future, or if the kubelet has just reported a crash loop.</summary>
+    public TimeSpan? ManifestAge { get; init; }
 
     /// <summary>The last container that has exited; null if none has in the last 10 minutes, or since the manifest was written.</summary>
     public PodRun? LastRun { get; init; }

@@ -445,17 +445,21 @@ internal sealed class ApiServerFindings(ClusterFacts facts, ControlPlaneCheck ho
         return null;
     }
 
-    // In a crash loop, the process is always new.
+    // In a crash loop, the process is always new. After a change of the manifest, the previous process may still be shutting down.
     private Finding? OfRecovery()
     {
-        TimeSpan uptime = Pod.Uptime ?? TimeSpan.MaxValue;
-        TimeSpan age = uptime < EtcdUptime ? uptime : EtcdUptime;
+        (TimeSpan Age, string Text)[] events =
+        [
+            (EtcdUptime, "etcd returned"),
+            (Pod.Uptime ?? TimeSpan.MaxValue, "it started"),
+            (Pod.ManifestAge ?? TimeSpan.MaxValue, "its manifest was written"),
+        ];
+        (TimeSpan age, string since) = events.MinBy(one => one.Age);
         if (age >= RecoveryTime || FailedStart is not null)
         {
             return null;
         }
 
-        string since = uptime < EtcdUptime ? "it started" : "etcd returned";
         string seconds = Plural.Of((long)Math.Max(1, age.TotalSeconds), "second");
         Proposal wait = Proposals.Manual(Effect.Reads, "Wait, and then check the status again. The API server can need two minutes.");
         return NotReady(

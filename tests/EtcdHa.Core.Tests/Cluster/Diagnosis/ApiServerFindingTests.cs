@@ -56,6 +56,35 @@ public sealed class ApiServerFindingTests
     public void A_recorded_crash_loop_is_no_recovery()
         => Assert.False(StartsWithWaiting(ProblemsOf(AfterEtcd(100, Of(Replay("api-server-crash-loop"))))));
 
+    // The previous process closes its port at once, but needs up to 30 seconds to exit.
+    [Theory]
+    [InlineData(10, true, true)]
+    [InlineData(10, false, true)]
+    [InlineData(130, true, false)]
+    [InlineData(130, false, false)]
+    [InlineData(-3600, false, false)]
+    public void The_first_step_is_to_wait_for_two_minutes_after_the_manifest_was_written(int secondsAgo, bool hasOldProcess, bool waits)
+    {
+        const long Now = 1799069761;
+        ApiServerPod pod = RecordedAnswers.Load("api-server-just-started").With("log-time", Now).With("manifest-time", Now - secondsAgo)
+            .With("started", hasOldProcess ? Now - LongAgo : null).With("log-start", null).WithImage().ReplayApiServer();
+
+        Assert.Equal(waits, StartsWithWaiting(ProblemsOf(Of(pod))));
+    }
+
+    // The kubelet ignores a manifest that is written again with the same content, so no start follows.
+    [Theory]
+    [InlineData(8)]
+    [InlineData(2)]
+    public void A_crash_loop_is_no_recovery_if_the_manifest_was_written_before_or_after_the_last_start(int secondsAgo)
+    {
+        const long Now = 1799069790;
+        ApiServerPod pod = RecordedAnswers.Load("api-server-crash-loop").With("log-time", Now).With("manifest-time", Now - secondsAgo)
+            .WithImage().ReplayApiServer();
+
+        Assert.False(StartsWithWaiting(ProblemsOf(Of(pod))));
+    }
+
     [Fact]
     public void The_return_of_a_member_that_the_API_server_does_not_use_is_no_recovery()
     {

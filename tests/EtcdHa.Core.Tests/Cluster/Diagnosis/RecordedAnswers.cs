@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Reflection;
 using System.Text;
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Checks;
 using EtcdHa.Core.Cluster.Safety;
 using EtcdHa.Core.Documents.Steps;
@@ -44,6 +45,15 @@ internal sealed class RecordedAnswers
 
     public static Task<RecordedAnswers> RecordApiServerAsync()
         => RecordAsync(connect => SearchApiServerAsync(TimeProvider.System, connect));
+
+    /// <summary>Returns a copy in which the lines that start with a key have another value, or are missing if it is null.</summary>
+    public RecordedAnswers With(string key, object? value) => new(_answers.Select(answer => answer with
+    {
+        Output = Regex.Replace(answer.Output, $@"(?m)^{key}\|.*\n", value is null ? "" : $"{key}|{value}\n"),
+    }));
+
+    /// <summary>Adds the answer to a search for the API server's image, which follows if no container has logged anything.</summary>
+    public RecordedAnswers WithImage() => new([.. _answers, Load("api-server-missing-image").With("image", "sha256:1")._answers[^1]]);
 
     public void Save(string name)
     {
