@@ -65,6 +65,8 @@ internal sealed record EtcdProcess(
     /// <summary>The namespace and name of its Pod, or else the UID; null outside a Pod and in a static pod.</summary>
     public string? Pod { get; init; }
 
+    public bool IsInStaticPod { get; init; }
+
     /// <summary>Waits up to two seconds for any etcd process to appear, and does not report whether one did.</summary>
     public static HostQuery WaitForAny(EtcdTopology topology) => new(PosixShell.Uptime + ProcessScan.Functions + $"""
         uptime
@@ -131,6 +133,7 @@ internal sealed record EtcdProcess(
             HasOtherView = fields[3] == "hidden",
             Unit = place[1].Length > 0 ? place[1] : null,
             Pod = place[2].Length > 0 ? place[2] : null,
+            IsInStaticPod = answer.Values("etcd-static-pod").Contains(fields[0]),
         };
     }
 

@@ -187,7 +187,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
     public static async Task<SurveyedHost> InspectAsync(
         HostSession session, EtcdTopology topology, EtcdMember via, CancellationToken cancellationToken)
     {
-        HostFacts inspected = await session.QueryAsync(HostFacts.Query(topology, via), cancellationToken);
+        HostFacts inspected = WithoutWorkloads(await session.QueryAsync(HostFacts.Query(topology, via), cancellationToken));
         string ca = via.PathOf(topology, KubeadmCertificates.CaCertificateFile);
         SurveyedHost host = Of(inspected, inspected.Etcd.Settings ?? EtcdCommandLine.Read([$"--trusted-ca-file={ca}"], [], []));
         return host with { Certificates = await host.CertificatesAsync(session, cancellationToken) };
@@ -202,7 +202,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
         HostQuery<HostFacts> query = HostFacts.Query(Unknown with { Members = [via], IsTokenGenerated = true }, via);
         HostAnswer answer = await session.QueryAsync(
             [query, KubeletFacts.Query, KubeadmFile.Query, ManifestFolder.Query, new(Script)], cancellationToken);
-        HostFacts inspected = answer.Of(query);
+        HostFacts inspected = WithoutWorkloads(answer.Of(query));
         ManifestFolder? folder = answer.Of(ManifestFolder.Query);
         inspected = inspected with
         {
@@ -218,7 +218,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
         MovedManifest? moved = hasManifest ? null : await session.QueryAsync(MovedManifest.Query, cancellationToken);
         bool isPod = hasManifest || (moved is not null && inspected.Etcd.All.Any(etcd => etcd.Container.Length > 0));
         SurveyedHost? found = isPod ? null : await OfServiceAsync(session, inspected, cancellationToken);
-        if (found is null && (isPod || moved is not null || mayGuess))
+        if (found is null && (isPod || moved is not null || mayGuess || inspected.Etcd.All.Any(etcd => etcd.IsInStaticPod)))
         {
             found = OfStaticPod(inspected, answer, moved);
         }
@@ -305,6 +305,12 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
             Config = KubeadmFile.TryRead(host.KubeadmConfig, host.HostName)?.Config,
         };
 
+    // A Pod that has mounted the data directory can block a change, but its settings never describe the member.
+    private static HostFacts WithoutWorkloads(HostFacts host) => host with
+    {
+        Etcd = host.Etcd with { All = [.. host.Etcd.All.Where(p => p.Pod is null)], Own = [.. host.Etcd.Own.Where(p => p.Pod is null)] },
+    };
+
     // An interrupted restore has moved the manifest away. Any other moved manifest is of a member that has left the host.
     private static async Task<HostFacts> WithManifestOfRestoreAsync(
         HostSession session, HostFacts host, CancellationToken cancellationToken)
@@ -360,7 +366,7 @@ internal sealed record SurveyedHost(EtcdMember Via, string HostName, string Mani
 
     private static async Task<SurveyedHost?> OfServiceAsync(HostSession session, HostFacts host, CancellationToken cancellationToken)
     {
-        if (host.Etcd.All is not [{ } etcd, ..])
+        if (host.Etcd.All.FirstOrDefault(process => !process.IsInStaticPod) is not { } etcd)
         {
             return await OfStoppedServiceAsync(session, host, cancellationToken);
         }

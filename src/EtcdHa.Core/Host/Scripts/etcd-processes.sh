@@ -66,5 +66,6 @@ etcds() {
         printf 'etcd|%s|%s|%s|%s|%s|%s\036%s\036%s\n' \
             "$id" "$started" "$container" "$holds" "${ports# }" "$arguments" "$environment" "$config"
         printf 'etcd-place|%s|%s|%s\n' "$id" "$service" "${pod:+$(pod_name)}"
+        if [ -z "$service" ] && grep -qsE 'pod[0-9a-f]{32}' "$process/cgroup"; then printf 'etcd-static-pod|%s\n' "$id"; fi
     done
 }

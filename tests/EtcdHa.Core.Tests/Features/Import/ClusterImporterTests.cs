@@ -393,6 +393,43 @@ public sealed partial class ClusterImporterTests
         Assert.Equal((directory, 2379, isMemberRunning), (host.DataDirectory, host.ClientUrls[0].Port, host.IsEtcdRunning));
     }
 
+    [Theory]
+    [InlineData(FakeWorkloads.Pod, 6666)]
+    [InlineData(FakeWorkloads.Pod, 2379)]
+    [InlineData(FakeWorkloads.StaticPod, 6666)]
+    [InlineData(FakeWorkloads.DockerStaticPod, 6666)]
+    public async Task An_unrelated_etcd_Pod_is_not_imported_if_the_manifest_is_missing(string cgroup, int port)
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        cluster.StopEtcd("infra0");
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+        cluster.Host.Install("find", ":");
+        using HostProcess other = await cluster.Host.StartInContainerAsync(
+            $"etcd --name=calico --listen-client-urls=https://10.0.0.6:{port}", cgroup,
+            prepare: "mkdir -p data /var/lib/etcd; mount --bind /var/lib/etcd data");
+
+        SurveyedHost host = Assert.Single((await ImportAsync(cluster))!.Hosts);
+
+        Assert.Equal(("infra0", EtcdManager.EtcdHa, false), (host.Name, host.ManagedBy, host.IsEtcdRunning));
+    }
+
+    [Theory]
+    [InlineData(FakeWorkloads.StaticPod, EtcdManager.EtcdHa)]
+    [InlineData("/system.slice/docker-1.scope", EtcdManager.Systemd)]
+    public async Task A_member_in_a_container_without_a_manifest_is_a_service_only_outside_a_pod(string cgroup, EtcdManager expected)
+    {
+        await using TestCluster cluster = await BuiltAsync(1);
+        string command = "etcd " + string.Join(' ', Flags(cluster, "infra0"));
+        cluster.StopEtcd("infra0");
+        File.Delete(cluster.Host[MemberSteps.ManifestPath]);
+        cluster.Host.Install("find", ":");
+        using HostProcess own = await cluster.Host.StartInContainerAsync(command, cgroup);
+
+        SurveyedHost host = Assert.Single((await ImportAsync(cluster))!.Hosts);
+
+        Assert.Equal(("infra0", expected, true), (host.Name, host.ManagedBy, host.IsEtcdRunning));
+    }
+
     [Fact]
     public async Task Force_new_cluster_is_a_warning_of_the_import_and_the_next_plan_removes_it()
     {
